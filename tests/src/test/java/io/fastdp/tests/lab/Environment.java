@@ -78,8 +78,12 @@ public final class Environment {
 
     /** Requires a kernel that only this lab uses, so that a test may unload modules. */
     public static void requireOwnKernel() {
-        boolean isOwn = !List.of("", "host").contains(kernel());
-        Assumptions.assumeTrue(isOwn, "needs a kernel of its own");
+        Assumptions.assumeTrue(isGuest(), "needs a kernel of its own");
+    }
+
+    /** Whether the lab has a kernel of its own. */
+    static boolean isGuest() {
+        return !List.of("", "host").contains(kernel());
     }
 
     /** Which kernel the lab has; empty outside of one. */

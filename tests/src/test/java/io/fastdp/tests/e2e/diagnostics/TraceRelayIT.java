@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Cluster;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.NotInMain;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,13 +25,17 @@ class TraceRelayIT {
             TestPod right = cluster.node(3).pod("right", "10.32.3.1/12");
             cluster.node(1).pod("left", "10.32.1.1/12").awaitPing(right, cluster::logs);
 
+            String overlay = Environment.encrypts() ? "VXLAN, encrypted," : "VXLAN";
             assertThat(trace(cluster.node(1), "left", right))
                     .containsSubsequence(
-                            "VXLAN to node02 at", "node02 forwards it over VXLAN to node03", "from node02");
+                            overlay + " to node02 at",
+                            "node02 forwards it over " + overlay + " to node03",
+                            "from node02");
         }
     }
 
     @Test
+    @NotInMain("ESP does not pass this NAT.")
     void relayChangesTheOverlayForANodeBehindNat() {
         assertTracedThroughNat("VXLAN", "sleeve", "--no-discovery");
     }

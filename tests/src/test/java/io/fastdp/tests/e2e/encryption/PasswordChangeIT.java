@@ -88,7 +88,7 @@ class PasswordChangeIT {
         files.get(1).add("new");
         agents.get(1).stop();
         launch(1);
-        PasswordFiles.awaitStatus(agents.get(1), "still used by " + lab.node(3).peerName());
+        PasswordFiles.awaitStatus(agents.get(1), "still used by " + lab.node(3).name());
         pods.get(3).awaitPing(pods.get(1), this::logs);
 
         if (removedWhileDown) {

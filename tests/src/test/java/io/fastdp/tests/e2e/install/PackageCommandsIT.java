@@ -2,10 +2,12 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.SystemdHost;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.shipped.BundleArchive;
 import io.fastdp.tests.lab.shipped.CommandTour;
 import java.io.IOException;
@@ -15,7 +17,8 @@ import org.junit.jupiter.api.Test;
  * Runs the commands of fastdp on a Debian host that has only systemd, the package and its dependencies.
  * {@code RealKubernetesCommandsIT} runs the three commands of the manifests.
  */
-@AnyKernel
+@AnyConfiguration
+@Needs({Need.PACKAGE, Need.SYSTEMD_ROOT})
 @Thorough
 class PackageCommandsIT {
     private static final String PASSWORD = "wfvAwt7sjQm2xK4pLr9TbC6dHn3vZy8e";

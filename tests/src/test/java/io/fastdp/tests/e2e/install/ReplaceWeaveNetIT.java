@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * {@code bootstrap-node} replaces Weave Net's container and rolls back. Docker and systemd are faked; the data and
  * agents are real.
  */
-@AnyConfiguration
+@AnyConfiguration(repeatedInMain = false)
 @Smoke
 class ReplaceWeaveNetIT {
     /** Knows the container {@code weave}, which runs as long as there is the file {@code runs}, and the volume of {@code weavedb}. */

@@ -75,7 +75,7 @@ class SplitBrainMergeIT {
     }
 
     private static boolean reachesAll(Agent agent) {
-        return agent.connections().split("established fastdp", -1).length == 4;
+        return agent.connections().split("established (encrypted +)?fastdp", -1).length == 4;
     }
 
     /** Whether all agents name the same owners, and this peer alone owns the addresses that it uses. */

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Runs the image from {@code scripts/image} under runc, with the settings of the manifest in {@code deploy/}. */
-@AnyConfiguration
+@AnyConfiguration(repeatedInMain = false)
 @Needs(Need.IMAGE)
 class ContainerImageIT {
 

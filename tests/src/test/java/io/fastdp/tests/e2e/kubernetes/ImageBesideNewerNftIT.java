@@ -2,16 +2,19 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.shipped.BundleArchive;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** The image's nft is that of Debian 12, and a node's can be newer. This node has that of Debian 13. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs({Need.IMAGE, Need.SYSTEMD_ROOT})
 @Thorough
 class ImageBesideNewerNftIT {
     @Test

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.tests.deploy.Manifest;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.kubernetes.OciImage;
 import io.fastdp.tests.lab.kubernetes.RuncContainer;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.shipped.BundleArchive;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,7 +23,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Collects a support bundle in the image, under runc with the manifest's capabilities and mounts. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.IMAGE)
 class ImageBundleIT {
     private static final String PASSWORD = "wfvAwt7sjQm2";
     private static final String FOREIGN_SECRET = "k9f2ab0d1e7c35fb";

@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
@@ -12,6 +11,9 @@ import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.PauseImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.manual.Terminal;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.shipped.BundleArchive;
 import io.fastdp.tests.lab.shipped.CommandTour;
 import java.io.IOException;
@@ -24,7 +26,8 @@ import org.junit.jupiter.api.Test;
  * Runs every command of the kubectl plugin, and those of fastdp in the agent's container, on a real cluster with the
  * quick start's settings. {@code PackageCommandsIT} runs the three commands that would replace or end the pod's agent.
  */
-@AnyKernel
+@AnyConfiguration
+@Needs({Need.KUBERNETES, Need.IMAGE})
 @Thorough
 class RealKubernetesCommandsIT {
     private static final String PASSWORD = "wfvAwt7sjQm2xK4pLr9TbC6dHn3vZy8e";
@@ -155,7 +158,7 @@ class RealKubernetesCommandsIT {
     }
 
     private CommandResult atDesk(String... command) {
-        String path = desk.resolve("deploy") + ":" + Environment.kubernetes() + ":" + System.getenv("PATH");
+        String path = desk.resolve("deploy") + ":" + Need.KUBERNETES.location() + ":" + System.getenv("PATH");
         List<String> all = new ArrayList<>(
                 List.of("env", "-C", desk.toString(), "HOME=" + desk, "KUBECONFIG=config", "PATH=" + path));
         all.addAll(List.of(command));

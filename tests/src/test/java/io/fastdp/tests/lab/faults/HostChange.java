@@ -87,6 +87,11 @@ public enum HostChange {
         run(node, "ip neigh flush to OTHER nud all; " + undo);
     }
 
+    /** Whether a line of {@code nft list tables} names the table that holds a change's rule. */
+    public static boolean isItsTable(String line) {
+        return line.matches("table ip6? operator");
+    }
+
     /** Returns the further address that {@link #make} gives a node. */
     public static String secondAddress(Node node) {
         return isIpv6(node) ? node.ipv6().replace("::", "::1:") : node.address().replace(".0.", ".1.");

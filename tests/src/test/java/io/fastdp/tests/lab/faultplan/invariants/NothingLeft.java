@@ -4,6 +4,7 @@ import io.fastdp.tests.lab.faultplan.cluster.Host;
 import io.fastdp.tests.lab.faultplan.cluster.KernelTables;
 import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
 import io.fastdp.tests.lab.faultplan.cluster.Violations;
+import io.fastdp.tests.lab.faults.HostChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ public record NothingLeft(Host host) implements Invariant {
                 lines.stream().filter(OF_THE_AGENT.asPredicate()).forEach(left::add);
             }
         });
+        left.removeIf(HostChange::isItsTable);
         try (Stream<Path> files = Files.list(host.disk())) {
             files.forEach(file -> left.add(file.toString()));
         }
