@@ -40,6 +40,7 @@ class VerifyIT {
             assertThat(well.status()).isZero();
 
             block(cluster.node(2), cluster.node(3));
+            blockDetour(cluster.node(2), cluster.node(3));
             CommandResult blocked = node.fastdp("verify");
 
             assertThat(blocked.output())
@@ -142,7 +143,18 @@ class VerifyIT {
                 () -> links(node).equals(links));
     }
 
-    /** Agents notice it after a minute, and then find a detour. */
+    /** Drops relayed frames, because the agents may find a detour before a slow test has probed the pair. */
+    private static void blockDetour(Node node, Node other) {
+        String template = "{{range .Router.Peers}}{{if eq .NickName \"%s\"}}{{.ShortID}}{{end}}{{end}}";
+        String shortId = node.fastdp("report", "-f", template.formatted(other.name()))
+                .orFail()
+                .output()
+                .strip();
+        // The lower half of the tunnel id names the peer that has sent the frame.
+        node.run("nft", "add rule inet fault in udp dport 6784 @th,108,12 " + shortId + " drop")
+                .orFail();
+    }
+
     private static void block(Node node, Node other) {
         node.run(
                         "sh",
