@@ -35,7 +35,7 @@ final class Processors {
                 .toList();
     }
 
-    /** Must be called once a second. The time of niced processes, such as the static checks, counts as spare. */
+    /** Must be called once a second. */
     void sample() throws IOException {
         long spare = 0;
         long total = 0;
@@ -48,7 +48,7 @@ final class Processors {
                         .limit(8)
                         .mapToLong(Long::parseLong)
                         .toArray();
-                spare += ticks[1] + ticks[3];
+                spare += ticks[3];
                 total += Arrays.stream(ticks).sum();
             }
         }
@@ -70,6 +70,6 @@ final class Processors {
         }
         Sample now = samples.get(0);
         Sample then = samples.get(seconds);
-        return (now.spare() - then.spare()) / Math.max(1.0, now.total() - then.total());
+        return (double) (now.spare() - then.spare()) / Math.max(1, now.total() - then.total());
     }
 }

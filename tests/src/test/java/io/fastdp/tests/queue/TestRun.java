@@ -20,7 +20,7 @@ final class TestRun {
         // A lab cleans up on SIGTERM.
         Runtime.getRuntime()
                 .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
+                        new Thread(() -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
         try {
             run(Path.of(arguments[0]), RunOptions.parse(List.of(arguments).subList(1, arguments.length)));
         } catch (IllegalArgumentException e) {
