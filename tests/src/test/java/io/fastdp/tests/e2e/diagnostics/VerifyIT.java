@@ -39,8 +39,9 @@ class VerifyIT {
                             "Outside: 1 of 1 addresses reached");
             assertThat(well.status()).isZero();
 
-            block(cluster.node(2), cluster.node(3));
             blockDetour(cluster.node(2), cluster.node(3));
+            blockDetour(cluster.node(3), cluster.node(2));
+            block(cluster.node(2), cluster.node(3));
             CommandResult blocked = node.fastdp("verify");
 
             assertThat(blocked.output())
@@ -151,7 +152,10 @@ class VerifyIT {
                 .output()
                 .strip();
         // The lower half of the tunnel id names the peer that has sent the frame.
-        node.run("nft", "add rule inet fault in udp dport 6784 @th,108,12 " + shortId + " drop")
+        node.run(
+                        "nft",
+                        "table inet detour { chain in { type filter hook input priority 0; udp dport 6784 @th,108,12 "
+                                + shortId + " drop; }; }")
                 .orFail();
     }
 
