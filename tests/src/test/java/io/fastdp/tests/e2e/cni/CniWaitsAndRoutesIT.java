@@ -1,6 +1,5 @@
 package io.fastdp.tests.e2e.cni;
 
-import io.fastdp.tests.lab.run.NotInMain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.cni.Plugin;
@@ -10,6 +9,7 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.NotInMain;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

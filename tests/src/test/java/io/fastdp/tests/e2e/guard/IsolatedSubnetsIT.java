@@ -1,6 +1,5 @@
 package io.fastdp.tests.e2e.guard;
 
-import io.fastdp.tests.lab.run.NotInMain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.MacAddress;
@@ -14,6 +13,7 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.RoundTrip;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.NotInMain;
 import io.fastdp.tests.lab.traffic.FrameCensus;
 import java.util.LinkedHashMap;
 import java.util.List;

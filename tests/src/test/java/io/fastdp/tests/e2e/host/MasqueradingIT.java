@@ -26,7 +26,8 @@ class MasqueradingIT {
     @ValueSource(strings = {"legacy", "nftables"})
     void bridgedPacketsCrossTheEdgeOfAnExposedSubnetUnchanged(String backend) {
         Node node = gateway(1);
-        Agent agent = node.launch(List.of(), "--host-rules=" + backend, "--ipalloc-init=consensus=1", "--isolate-subnets=false");
+        Agent agent = node.launch(
+                List.of(), "--host-rules=" + backend, "--ipalloc-init=consensus=1", "--isolate-subnets=false");
         agent.awaitReady();
         node.fastdp("expose", "10.32.1.1/24", "10.32.2.1/24").orFail();
         TestPod inside = node.pod("inside", "10.32.1.2/12");

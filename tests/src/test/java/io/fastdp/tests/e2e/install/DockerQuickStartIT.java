@@ -89,7 +89,8 @@ class DockerQuickStartIT {
 
     private void assertEncryptedPing(String output) {
         EncryptedPing.assertShownIn(output);
-        assertThat(host1.shell("ip -brief link show type openvswitch").contains("datapath")).isEqualTo(Environment.hasOpenvswitch());
+        assertThat(host1.shell("ip -brief link show type openvswitch").contains("datapath"))
+                .isEqualTo(Environment.hasOpenvswitch());
         String web = host1.shell("docker inspect -f {{.NetworkSettings.Networks.demo.IPAddress}} web");
         EncryptedPing.assertUnreadableOn(
                 lab,

@@ -1,6 +1,5 @@
 package io.fastdp.tests.e2e.policy;
 
-import io.fastdp.tests.lab.run.NotInMain;
 import static io.fastdp.tests.lab.policy.BuildJobNetwork.CACHE;
 import static io.fastdp.tests.lab.policy.BuildJobNetwork.SERVICE;
 import static io.fastdp.tests.lab.policy.BuildJobNetwork.SERVICE6;
@@ -24,6 +23,7 @@ import io.fastdp.tests.lab.policy.PodSockets;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.run.Need;
 import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.NotInMain;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
