@@ -112,8 +112,9 @@ class IsolatedSubnetsIT {
 
     @Thorough
     @Test
+    @NotInMain("It expects the advice for a network without any protection.")
     void containersOlderThanTheFlagKeepWorkingAndAreNamed() {
-        cluster = Cluster.start(2, FLAG + "=false", IPV6);
+        cluster = Cluster.start(2, IPV6);
         populate(2);
         census.send();
         assertThat(census.across()).isNotEmpty();
