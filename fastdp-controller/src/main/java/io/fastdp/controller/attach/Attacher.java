@@ -187,7 +187,7 @@ public final class Attacher {
         if (!hostEnd.isUp()) {
             route.links().setUp(hostEnd.index());
         }
-        Optional<String> alias = PortAlias.of(wanted);
+        Optional<String> alias = PortAlias.of(wanted, new GatewayRecords(route, master).of(wanted));
         if (alias.isPresent()) {
             route.links().setAlias(hostEnd.index(), alias.get());
         }
@@ -382,6 +382,11 @@ public final class Attacher {
                     own().reroute(from, to);
                     return true;
                 });
+    }
+
+    /** The records of which addresses of the bridge the containers use as their gateways. */
+    public GatewayRecords gatewayRecords() throws IOException {
+        return new GatewayRecords(route, bridge());
     }
 
     /** The routes to Service ranges on this host and in its containers. */

@@ -31,7 +31,9 @@ final class PortAlias {
         /** Present if the MAC is not derived from this address. */
         IPV4(5),
         /** Namespace and name, if {@link #POD} is a uid. */
-        POD_NAME(6);
+        POD_NAME(6),
+        /** The address of the bridge that the container uses as its gateway, with its prefix length. */
+        GATEWAY(7);
 
         private final int position;
 
@@ -42,17 +44,21 @@ final class PortAlias {
 
     private PortAlias() {}
 
-    static Optional<String> read(Link hostEnd, Word word) {
+    private static Optional<String[]> words(Link hostEnd) {
         return hostEnd.alias()
                 .filter(alias -> alias.startsWith(PREFIX))
-                .map(alias -> alias.substring(PREFIX.length()).split(" ", -1))
+                .map(alias -> alias.substring(PREFIX.length()).split(" ", -1));
+    }
+
+    static Optional<String> read(Link hostEnd, Word word) {
+        return words(hostEnd)
                 .filter(words -> words.length > word.position)
                 .map(words -> words[word.position])
                 .filter(text -> !text.isEmpty());
     }
 
     /** The alias of an interface; empty if it has no identifier, or that is too long. */
-    static Optional<String> of(InterfaceRequest request) {
+    static Optional<String> of(InterfaceRequest request, Optional<Cidr> gateway) {
         InterfaceOptions options = request.options();
         return request.identifier()
                 .flatMap(identifier -> fitting(List.of(
@@ -68,7 +74,15 @@ final class PortAlias {
                                 .filter(pod ->
                                         !pod.uid().isEmpty() && !pod.name().isEmpty())
                                 .map(PodRef::toString)
-                                .orElse(""))));
+                                .orElse(""),
+                        gateway.map(Cidr::toString).orElse(""))));
+    }
+
+    /** Returns the alias of a port that has a {@link Word#GATEWAY}, with another gateway or none. */
+    static String withGateway(Link hostEnd, Optional<Cidr> gateway) {
+        String[] words = words(hostEnd).orElseThrow();
+        words[Word.GATEWAY.position] = gateway.map(Cidr::toString).orElse("");
+        return fitting(List.of(words)).orElseThrow();
     }
 
     /** The alias of an endpoint of Docker. */

@@ -122,6 +122,9 @@ public final class HostGateway implements HostAttachment, Closeable {
                     LOG.info("Re-exposing {} on bridge \"{}\"", each.address(), bridge);
                 }
             }
+            if (Cidr.ipv4(attacher.bridgeAddresses()).isEmpty()) {
+                restoreFromContainers(attacher);
+            }
             boolean hasAdopted = false;
             for (Cidr each : Cidr.ipv4(attacher.bridgeAddresses())) {
                 boolean isInRange = range.isPresent() && range.get().contains(each.address());
@@ -138,6 +141,14 @@ public final class HostGateway implements HostAttachment, Closeable {
             }
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("Unable to restore all exposed addresses: {}", e.getMessage());
+        }
+    }
+
+    /** Running containers still need their gateways after the node has lost both the bridge and the file. */
+    private void restoreFromContainers(Attacher attacher) throws IOException {
+        for (Cidr each : attacher.gatewayRecords().all()) {
+            attacher.expose(each);
+            LOG.info("Restored {} on bridge \"{}\", because containers use it as their gateway", each, bridge);
         }
     }
 
@@ -195,6 +206,7 @@ public final class HostGateway implements HostAttachment, Closeable {
 
     @Override
     public synchronized CompletionStage<Boolean> hide(Attacher attacher, Cidr address) throws IOException {
+        attacher.gatewayRecords().replace(address, Optional.empty());
         boolean removed = attacher.hide(address);
         exposures.remove(address);
         hostOnly.set(address, false, exposures.all());
@@ -218,6 +230,7 @@ public final class HostGateway implements HostAttachment, Closeable {
                 exposures.all().stream().noneMatch(each -> each.address().equals(old) && !each.masquerade());
         ExposeMode routed = masquerade ? ExposeMode.MASQUERADED : ExposeMode.ROUTED;
         expose(attacher, next, hostOnly.contains(old) ? ExposeMode.HOST_ONLY : routed);
+        attacher.gatewayRecords().replace(old, Optional.of(next));
         hide(attacher, old);
         attacher.reroute(old.address(), next.address());
         Optional<IpPrefix> derived = ipv6.current(old);

@@ -1,6 +1,7 @@
 package io.fastdp.tests.e2e.agent;
 
 import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faultplan.Plan;
 import io.fastdp.tests.lab.faultplan.PlanRun;
 import io.fastdp.tests.lab.run.Configuration;
@@ -36,6 +37,12 @@ class FaultPlansIT {
     @Test
     void bridgeAddressThatWasAdoptedSurvivesAReboot() {
         run("adopted-gateway", "nodes 3 no-openvswitch; fill; wipe 1; check; fail-over 1 2; check");
+    }
+
+    @Test
+    @Thorough
+    void gatewayReturnsAfterTheBridgeAndTheStateWereLostTogether() {
+        run("lost-gateway", "nodes 3 no-openvswitch; fill; stop 3 kill; delete-device 3 weave; wipe 3; check");
     }
 
     private static void run(String name, String plan) {
