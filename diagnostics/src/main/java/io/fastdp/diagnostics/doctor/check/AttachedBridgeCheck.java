@@ -27,13 +27,7 @@ public final class AttachedBridgeCheck implements Check {
 
     /** The rule sets as the firewall tools print them. */
     record Listings(String nft, String legacy, String iptables) {
-        static Listings read() throws IOException {
-            String nft;
-            try {
-                nft = listing("nft", "list", "ruleset");
-            } catch (IOException e) {
-                nft = ""; // the image's nft can crash on the sets of a newer one
-            }
+        static Listings beside(String nft) throws IOException {
             String legacy = listing("iptables-legacy-save");
             // If nft is not installed, iptables-save shows the rules of iptables-nft.
             return new Listings(nft, legacy, nft.isEmpty() ? listing("iptables-save") : "");
@@ -47,7 +41,22 @@ public final class AttachedBridgeCheck implements Check {
 
     /** Returns the dropping rule of each bridge that has one, by bridge name. Blocks while the firewall tools run. */
     public static Map<String, String> dropRules(List<Link> bridges) throws IOException {
-        return bridges.isEmpty() ? Map.of() : dropRules(bridges, Listings.read());
+        if (bridges.isEmpty()) {
+            return Map.of();
+        }
+        String nft;
+        try {
+            nft = Listings.listing("nft", "list", "ruleset");
+        } catch (IOException e) {
+            // The image's nft can crash on the sets of a newer one. iptables may still show a rule, but not its
+            // absence.
+            Map<String, String> found = dropRules(bridges, Listings.beside(""));
+            if (found.isEmpty()) {
+                throw e;
+            }
+            return found;
+        }
+        return dropRules(bridges, Listings.beside(nft));
     }
 
     static Map<String, String> dropRules(List<Link> bridges, Listings rules) {
