@@ -55,6 +55,11 @@ may_create_namespaces() { unshare --mount --net sh -c 'mount -t tmpfs tmpfs /mnt
 # Opening for writing would create a missing file.
 kvm_opens() { [ -c /dev/kvm ] && (: <>/dev/kvm) 2>/dev/null; }
 
+# In a virtual machine, the device may open although it cannot create a guest. This needs QEMU.
+kvm_works() {
+    kvm_opens && echo quit | qemu-system-x86_64 -accel kvm -cpu host -nodefaults -display none -monitor stdio >/dev/null 2>&1
+}
+
 # Prints those of the packages that apt can install. Ubuntu has no user-mode-linux, for example.
 available() { env LC_ALL=C apt-cache policy "$@" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } /Candidate: [0-9]/ { print name }'; }
 
