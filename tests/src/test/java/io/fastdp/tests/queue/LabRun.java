@@ -27,6 +27,14 @@ final class LabRun {
      * @param names qualified names of classes
      */
     public static void main(String[] names) throws IOException, ClassNotFoundException {
+        // The threads of a test would otherwise keep the lab alive after an error that JUnit passes on.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+            try {
+                error.printStackTrace(OUTPUT);
+            } finally {
+                Runtime.getRuntime().halt(2);
+            }
+        });
         Scope scope = RunOptions.choice(Scope.values(), System.getenv().getOrDefault(SCOPE_VARIABLE, "thorough"));
         boolean failed = false;
         for (String name : names) {

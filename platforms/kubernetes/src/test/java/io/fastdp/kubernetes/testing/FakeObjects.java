@@ -15,6 +15,9 @@ import java.util.UUID;
  * The objects of a {@link FakeApiServer}, with their uids, versions and change history. Guarded by the server's lock.
  */
 final class FakeObjects {
+    /** A real server also compacts its history. A watch that resumes from an older version must list again. */
+    private static final int KEPT_CHANGES = 2000;
+
     /** By resource, such as {@code pods}, then by namespace and name. */
     private final Map<String, SortedMap<String, Map<String, Object>>> present = new TreeMap<>();
 
@@ -66,6 +69,9 @@ final class FakeObjects {
 
     private Change noted(Change change) {
         changes.add(change);
+        if (changes.size() > KEPT_CHANGES) {
+            oldest = changes.remove(0).revision();
+        }
         return change;
     }
 
