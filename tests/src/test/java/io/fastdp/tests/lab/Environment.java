@@ -91,6 +91,11 @@ public final class Environment {
         return variable("FASTDP_LAB_KERNEL", "");
     }
 
+    /** Whether the queue of tests has started this lab. A benchmark has the machine to itself, and needs exact times. */
+    static boolean sharesProcessors() {
+        return System.getenv("FASTDP_E2E_SCOPE") != null;
+    }
+
     /** Whether programs take five to ten times as long as on the machine's own kernel. */
     public static boolean isEmulated() {
         return "yes".equals(variable("FASTDP_LAB_EMULATED", "no"));
