@@ -66,11 +66,12 @@ class DatapathClusterPolicyIT {
             DomainNamePolicyIT.assertOthersAreBlocked(network);
 
             node.run("sh", "-ec", """
-                    nft flush chain inet cluster services; conntrack -F
+                    nft flush chain inet cluster services
                     ip link add kube-ipvs0 type dummy; ip address add %1$s dev kube-ipvs0
                     ipvsadm -A -u %1$s:53; ipvsadm -a -u %1$s:53 -r %2$s:%3$d -m; sysctl -qw net.ipv4.vs.conntrack=1
                     """.formatted(SERVICE, network.dnsPod().address(), BuildJobNetwork.TARGET_PORT))
                     .orFail();
+            endConnections(node);
             network.inPod(() -> network.outside()
                     .assertOnlyLastIsReached(
                             BuildJobNetwork.resolve("5001.no.test"), BuildJobNetwork.resolve("5002.ok.test")));
@@ -179,13 +180,17 @@ class DatapathClusterPolicyIT {
         node.delete("barrier");
     }
 
+    private static void endConnections(Node node) throws IOException {
+        try (NetworkNamespace namespace = NetworkNamespace.ofPath(node.namespace())) {
+            AgentlessPolicyCluster.endConnections(namespace);
+        }
+    }
+
     private List<ConnectionProbe> mismatches(List<KubernetesNode> nodes, List<ConnectionProbe> probes)
             throws IOException {
         Lab lab = nodes.get(0).lab();
         for (KubernetesNode each : nodes) {
-            try (NetworkNamespace node = NetworkNamespace.ofPath(each.node().namespace())) {
-                AgentlessPolicyCluster.endConnections(node);
-            }
+            endConnections(each.node());
         }
         List<ConnectionProbe> raw =
                 probes.stream().filter(probe -> probe.protocol().equals("SCTP")).toList();

@@ -130,11 +130,13 @@ public final class DockerNode {
 
     /** How long that took. */
     public Duration awaitDocker() {
-        return Await.until(
-                "Docker",
-                Lab.COMMAND_LIMIT,
-                daemon::errors,
-                () -> shell("docker ps").succeeded());
+        return Await.until("Docker", Lab.COMMAND_LIMIT, () -> daemon.errors(), () -> {
+            // Docker exits if containerd takes more than 15 s to start. On a host, systemd would restart it too.
+            if (Environment.isEmulated() && !daemon.isAlive()) {
+                startDocker();
+            }
+            return shell("docker ps").succeeded();
+        });
     }
 
     public void stopDocker() {
