@@ -22,6 +22,7 @@ import io.fastdp.mesh.peer.PeerUid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Allocates a range of more than 100 000 addresses down to its last one. */
@@ -36,6 +37,7 @@ final class ExhaustedRangeTest {
     private Instant now = Instant.ofEpochSecond(1_700_000_000);
 
     @Test
+    @Tag("slow")
     void eachHostAddressIsHandedOutOnceAndTheNextRequestWaits() {
         send(new Start(Optional.empty(), false));
         long next = Span.of(RANGE).start() + 1;

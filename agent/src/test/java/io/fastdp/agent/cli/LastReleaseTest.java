@@ -144,6 +144,7 @@ class LastReleaseTest {
 
     @ParameterizedTest
     @EnumSource(from = "COMMIT_88542840")
+    @Tag("slow")
     void storedNamesResolve(Release release) throws IOException {
         try (SimulatedAgentPair agents = startedOn(release)) {
             assertThat(agents.answer("fastdp dns-lookup web").text().lines()).containsExactly("10.32.0.2", "10.33.0.1");

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -255,6 +256,7 @@ class HttpConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void mutatedRequestsNeverKillTheServerAndNothingLeaks() {
         Random random = new Random(17);
         List<String> corpus = List.of(

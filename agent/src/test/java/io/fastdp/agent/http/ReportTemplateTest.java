@@ -7,6 +7,7 @@ import io.fastdp.agent.http.template.Template;
 import io.fastdp.agent.http.template.TemplateException;
 import io.fastdp.base.json.JsonObject;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,6 +102,7 @@ class ReportTemplateTest {
     }
 
     @Test
+    @Tag("slow")
     void nestingAndWorkAreBounded() {
         String deep = "{{if .Ready}}".repeat(100);
         String wide = "{{range $.Router.MACs}}".repeat(9) + "x" + "{{end}}".repeat(9);

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EndpointClaimsTest {
@@ -294,6 +295,7 @@ class EndpointClaimsTest {
     }
 
     @Test
+    @Tag("slow")
     void theNumberOfAllClaimsIsLimited() {
         List<EndpointClaim> received = new ArrayList<>();
         for (int i = 0; i < EndpointClaims.MAX_CLAIMS + 3; i++) {
@@ -314,6 +316,7 @@ class EndpointClaimsTest {
     }
 
     @Test
+    @Tag("slow")
     void remoteEndpointsAgreeWithAModelWhileClaimsComeAndExpire() {
         for (int seed = 0; seed < RUNS / 10; seed++) {
             Random random = new Random(seed);

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One agent of a random network dies while its kernel continues to forward. */
@@ -22,6 +23,7 @@ class AgentDeathTest {
     private static final int MOST_PEERS = 7;
 
     @Test
+    @Tag("slow")
     void unicastFramesArriveOnceAndWithoutAMissOnceDetoursAreUsed() {
         for (int seed = 0; seed < NETWORKS; seed++) {
             Random random = new Random(seed);

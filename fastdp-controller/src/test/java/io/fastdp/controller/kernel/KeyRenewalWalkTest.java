@@ -46,6 +46,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -62,6 +63,7 @@ class KeyRenewalWalkTest {
     private static final KeyLimits LIMITS = new KeyLimits(20, 1L << 40, Duration.ofMinutes(5));
 
     @Test
+    @Tag("slow")
     void everyFrameCanBeDecrypted() throws NetlinkException, OverlayRefusedException {
         long renewals = 0;
         for (int seed = 0; seed < WALKS; seed++) {

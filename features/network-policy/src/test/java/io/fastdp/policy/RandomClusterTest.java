@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,6 +40,7 @@ class RandomClusterTest {
     /** Addresses of the pod network without a pod are unknown peers here, and two of them belong to bridges. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @Tag("slow")
     void tablesAndEvaluatorHaveTheSameVerdictsWithClusterPolicies(int seed) {
         hasClusterPolicies = true;
         nodes.states().forEach(state -> {
@@ -50,6 +52,7 @@ class RandomClusterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @Tag("slow")
     void tablesAndEvaluatorHaveTheSameVerdicts(int seed) {
         random.setSeed(seed);
         nodes.locate(Map.of("n1", List.of("192.0.2.1"), "n2", List.of("192.0.2.2"), "n3", List.of("192.0.2.3")));

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests reading Weave Net's data file, with values encoded as Weave Net writes them. */
@@ -88,6 +89,7 @@ class WeaveNetDataFileTest {
     }
 
     @Test
+    @Tag("slow")
     void fileWithAFlippedBitIsReadOrRefused() {
         byte[] file = new BoltBuilder(1024, 42)
                 .put("peername", hex(NAME))

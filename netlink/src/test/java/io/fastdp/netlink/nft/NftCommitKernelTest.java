@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes tables of the running kernel, in a network namespace for each test. */
@@ -204,6 +205,7 @@ class NftCommitKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeTableGoesInOneTransaction() throws IOException {
         List<NftChange> changes = new ArrayList<>(List.of(TABLE.addSet(PEERS)));
         changes.add(TABLE.addElements(PEERS, addresses(100_000)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.PriorityQueue;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +109,7 @@ class MtuSearchTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0.05, 0.2, 0.5, 0.8})
+    @Tag("slow")
     void lostProbesAndAnswersMakeNoPathMuchSmaller(double share) {
         int smaller = 0;
         for (int seed = 0; seed < 20; seed++) {

@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -413,6 +414,7 @@ class FastdpCniTest {
 
     /** Whatever comes from the runtime and from the agent, it ends, prints an error or the answer, and the sanitizers are silent. */
     @Test
+    @Tag("slow")
     void nothingThatComesInBreaksIt() throws Exception {
         Random random = new Random(5);
         script(folder, "host-local", "cat");

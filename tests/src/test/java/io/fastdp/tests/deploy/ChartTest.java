@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ class ChartTest {
     }
 
     @Test
+    @Tag("slow")
     void valuesOverrideThePreset() throws IOException {
         Manifest manifest = Manifest.parse(Manifest.renderChart(
                 "preset=Talos",
@@ -132,6 +134,7 @@ class ChartTest {
     }
 
     @Test
+    @Tag("slow")
     void invalidValuesAreNamedWithTheRemedy() {
         Map.of(
                         "preset=k8s", "preset \"k8s\" is unknown: choose one of k0s, k3s, microk8s, rke2, talos",
@@ -149,6 +152,7 @@ class ChartTest {
     }
 
     @Test
+    @Tag("slow")
     void switchesTakeTheAgentsWords() {
         for (String word : List.of("1", "t", "True", "y", "yes", "ON", "0", "f", "False", "n", "no", "OFF")) {
             assertThat(Manifest.renderChart("hostPID=" + word).contains("hostPID: true"))

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ class FeatureListsTest {
 
     @ParameterizedTest
     @MethodSource("features")
+    @Tag("slow")
     void chartRefusesExactlyWhatASecondaryAgentRefuses(Feature.Declaration<?> feature) {
         String variable = "env." + feature.flags().get(0).name();
 

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +91,7 @@ class SecondaryManifestTest {
     }
 
     @Test
+    @Tag("slow")
     void aPresetSetsTheDirectoriesButNotThePrimaryNetworksRange() throws IOException {
         Manifest manifest = Manifest.parse(Manifest.renderChart("mode=secondary", "preset=k3s"));
 

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs on the real kernel, in a network namespace of its own. */
@@ -176,6 +177,7 @@ class TunnelTableKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void thousandPeersFitOnTheBridge() throws IOException {
         inside((tables, route) -> {
             VxlanDeviceReconciler table = tables.get();
@@ -206,6 +208,7 @@ class TunnelTableKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void limitOfRelaysIsReportedBeforeItIsMet() throws IOException {
         inside((tables, route) -> {
             VxlanDeviceReconciler table = tables.get();

@@ -229,6 +229,7 @@ public class ReactiveFlowMatchTest {
     }
 
     @Test
+    @Tag("slow")
     void aFrameThatMissedHitsTheNextTime() {
         Random random = new Random(7);
         List<MacAddress> addresses =

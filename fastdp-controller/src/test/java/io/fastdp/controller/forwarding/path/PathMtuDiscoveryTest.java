@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -319,6 +320,7 @@ class PathMtuDiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void aSmallerPathThatLosesPacketsIsFoundAsFastAndKeepsItsSize() {
         for (long seed = 0; seed < 200; seed++) {
             PathMtuDiscoveryTest life = lossy(0.02, seed);

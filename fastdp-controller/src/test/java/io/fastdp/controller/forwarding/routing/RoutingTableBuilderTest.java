@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Traces frames through the tables of all peers: each must accept the frames that the previous one sends. */
@@ -22,6 +23,7 @@ class RoutingTableBuilderTest {
     private static final int MOST_PEERS = 8;
 
     @Test
+    @Tag("slow")
     void unicastArrivesExactlyOnceAtTheRightBridgeWithoutAMiss() {
         for (int seed = 0; seed < TOPOLOGIES; seed++) {
             Random random = new Random(seed);
@@ -43,6 +45,7 @@ class RoutingTableBuilderTest {
     }
 
     @Test
+    @Tag("slow")
     void broadcastArrivesExactlyOnceAtEachOtherBridgeWithoutAMiss() {
         for (int seed = 1000; seed < 1000 + TOPOLOGIES; seed++) {
             Random random = new Random(seed);

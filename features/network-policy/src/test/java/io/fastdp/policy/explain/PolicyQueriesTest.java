@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -239,6 +240,7 @@ class PolicyQueriesTest {
     }
 
     @Test
+    @Tag("slow")
     void answerSaysIfThereAreMoreConnectionsThanAreEvaluated() {
         for (int port = 1; port <= ConntrackReader.MAX_FLOWS; port++) {
             cluster.connected("192.0.2.1", "10.32.0.2", port, 1);

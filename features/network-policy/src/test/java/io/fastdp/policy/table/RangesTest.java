@@ -7,6 +7,7 @@ import io.fastdp.policy.table.Ranges.Range;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses keys of one octet, so that all can be tested. */
@@ -37,6 +38,7 @@ class RangesTest {
     }
 
     @Test
+    @Tag("slow")
     void anyRangesKeepTheirMembers() {
         Random random = new Random(5);
         for (int round = 0; round < 2000; round++) {
