@@ -694,7 +694,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>${test.javaagent} ${test.compiler} -XX:+UseSerialGC</argLine>
+          <!-- Page faults are expensive in a virtual machine. Only Linux knows the option that avoids most of them. -->
+          <argLine>
+            ${test.javaagent} ${test.compiler} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
+          </argLine>
           <!-- Java encodes file names and a child's environment by the locale, and a container has none. -->
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>

@@ -11,6 +11,11 @@
   <artifactId>network-policy</artifactId>
   <name>fastdp network-policy</name>
 
+  <properties>
+    <!-- The randomized tests of this module run long enough to gain from the optimizing compiler. -->
+    <test.compiler/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -83,8 +88,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The randomized tests of this module run long enough to gain from the optimizing compiler. -->
-          <argLine>${test.javaagent} -XX:+UseSerialGC</argLine>
           <properties>
             <!-- Only classes marked with @Execution run concurrently. -->
             <configurationParameters>

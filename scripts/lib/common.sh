@@ -123,7 +123,16 @@ maven() {
 }
 
 # Compiles the program and all tests without static checks. It reuses what scripts/build has compiled.
-build_tests() { maven package -Punchecked -T 2 -DskipTests; }
+build_tests() {
+    # These two plugins take a fifth of the time, and do not notice that their outputs are up to date.
+    set -- "$root"/agent/target/unchecked/lib/bcprov-*.jar
+    if [ -e "$1" ] && [ -z "$(find "$root" -name target -prune -o \( -name pom.xml -o -path '*/src/main/*' \) -newer "$1" -print)" ]; then
+        set -- -Dshade.skip -Dcyclonedx.skip
+    else
+        set --
+    fi
+    maven package -Punchecked -T 3 -DskipTests "$@"
+}
 
 # exec_test_program CLASS ARGUMENT...: replaces this shell with a main class below io.fastdp.tests.
 exec_test_program() {
