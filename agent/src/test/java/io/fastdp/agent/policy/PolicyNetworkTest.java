@@ -31,8 +31,8 @@ class PolicyNetworkTest {
 
     @Test
     void savedNicknameNamesTheNode() throws IOException {
-        PolicyNetwork network =
-                startedFrom("\"known\":[{\"name\":\"02:00:00:00:00:02\",\"nickName\":\"db\",\"address\":\"\"}],");
+        PolicyNetwork network = startedFrom(
+                "\"additions\":{\"known\":[{\"name\":\"02:00:00:00:00:02\",\"nickName\":\"db\",\"address\":\"\"}]},");
 
         assertThat(network.bridges(any -> Optional.of("other"))).isEqualTo(Map.of(BRIDGE, "db"));
     }

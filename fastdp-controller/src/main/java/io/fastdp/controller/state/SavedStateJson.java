@@ -20,6 +20,9 @@ import java.util.Optional;
  * Converts {@link SavedState} to and from JSON, field by field. Data binding would be shorter, but costs a sixth of the
  * agent's start time. Unknown fields from later versions are ignored. The large lists are converted one element at a
  * time, so a large state never exists as a JSON tree.
+ *
+ * <p>New lists belong in the object {@code additions}. Releases up to 88542840 skip an unknown object, but reject a
+ * file with an unknown list of objects, so a rollback would lose the state.
  */
 final class SavedStateJson {
     private SavedStateJson() {}
@@ -56,7 +59,7 @@ final class SavedStateJson {
                     required(root.get("peers"), peers),
                     required(root.get("relays"), relays),
                     required(root.get("links"), links),
-                    List.copyOf(root.get("known").listOrEmpty(SavedStateJson::knownPeer)),
+                    List.copyOf(root.get("additions").get("known").listOrEmpty(SavedStateJson::knownPeer)),
                     required(root.get("claims"), claims));
         } catch (JsonFieldException | IOException e) {
             throw new IOException("not a saved state: " + e.getMessage(), e);
@@ -132,7 +135,9 @@ final class SavedStateJson {
                     .with("peers", Lists.transform(state.peers(), SavedStateJson::toJson))
                     .with("relays", Lists.transform(state.relays(), SavedStateJson::toJson))
                     .with("links", Lists.transform(state.links(), SavedStateJson::toJson))
-                    .with("known", Lists.transform(state.known(), SavedStateJson::toJson));
+                    .with(
+                            "additions",
+                            new JsonObject().with("known", Lists.transform(state.known(), SavedStateJson::toJson)));
         }
         return Json.write(json.with("claims", Lists.transform(state.claims(), SavedStateJson::toJson)));
     }

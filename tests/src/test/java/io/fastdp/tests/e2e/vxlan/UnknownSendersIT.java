@@ -98,15 +98,17 @@ class UnknownSendersIT {
 
         agent.kill();
         launch(Environment.program(), TUNNELS);
+        StringBuilder formerLogs = new StringBuilder();
         for (Path program : List.of(earlier, Environment.program())) {
             agent.stop();
+            formerLogs.append(agent.log());
             assertThat(tables()).doesNotContain(TABLE);
             ping.awaitAnswers(10, this::logs);
             launch(program, TUNNELS);
             ping.awaitAnswers(10, this::logs);
         }
 
-        ping.endWithoutLoss(this::logs);
+        ping.endWithoutLoss(() -> formerLogs + logs());
         assertThat(EchoCounters.of(target).received()).isEqualTo(before);
         assertThat(lab.node(1).policies().isBlank()).as("no IPsec policies").isEqualTo(hasOwnedTables());
     }
