@@ -1,10 +1,12 @@
 package io.fastdp.tests.queue;
 
 import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -16,8 +18,12 @@ import java.util.stream.Stream;
  */
 record Admission(List<Integer> processors, int mostLabs) {
 
-    /** A running lab. One with a kernel of its own is pinned to a processor. */
-    record Place(LabKernel kernel, OptionalInt processor) {}
+    /**
+     * A running lab. One with a kernel of its own is pinned to a processor.
+     *
+     * @param isExclusive whether no other guest may use that processor
+     */
+    record Place(LabKernel kernel, OptionalInt processor, boolean isExclusive) {}
 
     /** Whether there is room for another lab, given the spare share of processor time in the last so many seconds. */
     boolean hasRoom(int running, IntToDoubleFunction spareShare) {
@@ -34,27 +40,23 @@ record Admission(List<Integer> processors, int mostLabs) {
     /**
      * Returns a place for a lab with this kernel.
      *
-     * @param mayShare whether it may join other guests on their processor; QEMU never shares one with another guest
+     * @param mayShare whether it may join other guests on their processor. QEMU never does, and neither does a guest with
+     *     Kubernetes, which makes hardly any progress on half a processor
      */
-    Optional<Place> place(LabKernel kernel, List<Place> running, boolean mayShare) {
+    Optional<Place> place(LabKernel kernel, Set<Need> needs, List<Place> running, boolean mayShare) {
         if (kernel == LabKernel.HOST) {
-            return Optional.of(new Place(kernel, OptionalInt.empty()));
+            return Optional.of(new Place(kernel, OptionalInt.empty(), false));
         }
-        int mostOthers = mayShare && !isQemu(kernel) ? 1 : 0;
+        boolean isExclusive = kernel == LabKernel.QEMU || kernel == LabKernel.NEWEST || needs.contains(Need.KUBERNETES);
+        int mostOthers = mayShare && !isExclusive ? 1 : 0;
         return processors.stream()
                 .filter(number -> guests(running, number).count() <= mostOthers
-                        && guests(running, number).noneMatch(Admission::isQemu))
+                        && guests(running, number).noneMatch(Place::isExclusive))
                 .min(Comparator.comparingLong(number -> guests(running, number).count()))
-                .map(number -> new Place(kernel, OptionalInt.of(number)));
+                .map(number -> new Place(kernel, OptionalInt.of(number), isExclusive));
     }
 
-    private static Stream<LabKernel> guests(List<Place> running, int processor) {
-        return running.stream()
-                .filter(place -> place.processor().equals(OptionalInt.of(processor)))
-                .map(Place::kernel);
-    }
-
-    private static boolean isQemu(LabKernel kernel) {
-        return kernel == LabKernel.QEMU || kernel == LabKernel.NEWEST;
+    private static Stream<Place> guests(List<Place> running, int processor) {
+        return running.stream().filter(place -> place.processor().equals(OptionalInt.of(processor)));
     }
 }

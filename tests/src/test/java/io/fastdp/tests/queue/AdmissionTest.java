@@ -3,9 +3,11 @@ package io.fastdp.tests.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
 import io.fastdp.tests.queue.Admission.Place;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
@@ -28,20 +30,32 @@ class AdmissionTest {
     void guestTakesAFreeProcessorBeforeItSharesOne() {
         List<Place> both = List.of(on(4, LabKernel.UML), on(5, LabKernel.UML));
 
-        assertThat(admission.place(LabKernel.UML, both.subList(0, 1), true)).contains(on(5, LabKernel.UML));
-        assertThat(admission.place(LabKernel.UML, both, false)).isEmpty();
-        assertThat(admission.place(LabKernel.UML, both, true)).isPresent();
+        assertThat(admission.place(LabKernel.UML, Set.of(), both.subList(0, 1), true))
+                .contains(on(5, LabKernel.UML));
+        assertThat(admission.place(LabKernel.UML, Set.of(), both, false)).isEmpty();
+        assertThat(admission.place(LabKernel.UML, Set.of(), both, true)).isPresent();
     }
 
     @Test
     void qemuSharesNoProcessorWithAnotherGuest() {
         List<Place> running = List.of(on(4, LabKernel.QEMU), on(5, LabKernel.UML));
 
-        assertThat(admission.place(LabKernel.NEWEST, running, true)).isEmpty();
-        assertThat(admission.place(LabKernel.UML, running, true)).contains(on(5, LabKernel.UML));
+        assertThat(admission.place(LabKernel.NEWEST, Set.of(), running, true)).isEmpty();
+        assertThat(admission.place(LabKernel.UML, Set.of(), running, true)).contains(on(5, LabKernel.UML));
+    }
+
+    @Test
+    void guestWithKubernetesSharesNoProcessorWithAnotherGuest() {
+        Set<Need> kubernetes = Set.of(Need.KUBERNETES);
+        Place cluster =
+                admission.place(LabKernel.UML, kubernetes, List.of(), true).orElseThrow();
+        List<Place> running = List.of(cluster, on(5, LabKernel.UML));
+
+        assertThat(admission.place(LabKernel.UML, kubernetes, running, true)).isEmpty();
+        assertThat(admission.place(LabKernel.UML, Set.of(), running, true)).contains(on(5, LabKernel.UML));
     }
 
     private static Place on(int processor, LabKernel kernel) {
-        return new Place(kernel, OptionalInt.of(processor));
+        return new Place(kernel, OptionalInt.of(processor), kernel == LabKernel.QEMU);
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.tests.queue;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -99,7 +100,7 @@ final class LabQueue {
                 .sorted(Comparator.comparing(unit -> provisions.kernel(unit) == LabKernel.HOST))
                 .toList();
         for (Unit unit : ready) {
-            Optional<Admission.Place> place = admission.place(provisions.kernel(unit), taken, mayShare);
+            Optional<Admission.Place> place = admission.place(provisions.kernel(unit), unit.needs(), taken, mayShare);
             if (place.isPresent()) {
                 List<Unit> batch = batch(unit, ready);
                 waiting.removeAll(batch);
@@ -116,6 +117,10 @@ final class LabQueue {
         int left = Math.max(LEAST_BATCH_SECONDS, Math.min(MOST_BATCH_SECONDS, share));
         List<Unit> candidates = new ArrayList<>(ready);
         candidates.removeIf(unit -> !unit.setting().equals(first.setting()));
+        // The lab's place was chosen for the needs of its first unit.
+        if (!first.needs().contains(Need.KUBERNETES)) {
+            candidates.removeIf(unit -> unit.needs().contains(Need.KUBERNETES));
+        }
         List<Unit> batch = new ArrayList<>();
         while (left > 0 && !candidates.isEmpty()) {
             Unit next = batch.isEmpty()
