@@ -44,7 +44,7 @@ class PasswordChangeBench {
         lab.node(1).pod("first").awaitPing(lab.node(2).pod("second"), agents.get(0)::log);
         agents.get(1).kill();
         files.add("new");
-        PasswordFiles.awaitStatus(agents.get(0), "still used by " + lab.node(2).peerName());
+        PasswordFiles.awaitStatus(agents.get(0), "still used by " + lab.node(2).name());
 
         files.removeOld();
         Duration time = Await.until(

@@ -43,7 +43,7 @@ class TunnelPasswordIT {
                     files,
                     "third",
                     agents.subList(0, 2),
-                    "still used by " + cluster.node(3).peerName());
+                    "still used by " + cluster.node(3).name());
 
             Await.until(
                     "the removal of the key",
