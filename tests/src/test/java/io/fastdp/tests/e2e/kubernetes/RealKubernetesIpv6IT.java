@@ -89,6 +89,7 @@ class RealKubernetesIpv6IT {
     }
 
     @Test
+    @Thorough
     void podsHaveIpv6Alone() throws IOException {
         start(Underlay.IPV6, "nftables", PREFIX, SERVICE_OF_IPV6);
         TestPod web = kubernetes.pod("web");
