@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class XfrmStateIT {
     private static final int PORT = 6784;
     private static final int REQ_ID = 0x66640001;
-    private static final int SILENCE_MILLIS = 700;
+    private static final Duration SILENCE = Duration.ofMillis(700);
 
     @Test
     void whatAPolicyNamesTravelsInEspOrNotAtAll() throws IOException {
@@ -48,11 +48,12 @@ class XfrmStateIT {
             assertThat(two.hears(one, "plain")).isTrue();
 
             two.ipsec.put(Policy.between(Direction.IN, one.address, two.address, PORT, REQ_ID));
-            assertThat(two.hears(one, "plaintext that must be encrypted")).isFalse();
+            assertThat(two.hears(one, "plaintext that must be encrypted", SILENCE))
+                    .isFalse();
             assertThat(two.dropped("XfrmInNoPols", "XfrmInTmplMismatch")).isPositive();
 
             one.ipsec.put(Policy.between(Direction.OUT, one.address, two.address, PORT, REQ_ID));
-            assertThat(two.hears(one, "nothing to encrypt it with")).isFalse();
+            assertThat(two.hears(one, "nothing to encrypt it with", SILENCE)).isFalse();
 
             assertThat(two.ipsec.add(association, key(1))).isTrue();
             assertThat(one.ipsec.add(association, key(1))).isTrue();
@@ -179,7 +180,6 @@ class XfrmStateIT {
             namespace = NetworkNamespace.ofPath(node.namespace());
             ipsec = XfrmNetlink.open(namespace.kernel());
             socket = call(() -> new DatagramSocket(new InetSocketAddress(address, PORT)));
-            socket.setSoTimeout(SILENCE_MILLIS);
         }
 
         private <T> T call(java.util.concurrent.Callable<T> work) throws IOException {
@@ -192,8 +192,13 @@ class XfrmStateIT {
             }
         }
 
-        /** Whether what the other host sends now arrives here. */
+        /** Whether one datagram of the other host arrives here. On a new link, it may wait a second for ARP to retry. */
         boolean hears(Host other, String text) throws IOException {
+            return hears(other, text, Lab.COMMAND_LIMIT);
+        }
+
+        boolean hears(Host other, String text, Duration timeout) throws IOException {
+            socket.setSoTimeout((int) timeout.toMillis());
             byte[] sent = text.getBytes(StandardCharsets.UTF_8);
             try {
                 other.socket.send(new DatagramPacket(sent, sent.length, address, PORT));
