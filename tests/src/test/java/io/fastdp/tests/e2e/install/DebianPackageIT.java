@@ -40,6 +40,8 @@ class DebianPackageIT {
             Agent peer = other.launch(List.of(node, other));
             peer.awaitReady();
             Path tools = FakeSystemd.tools(lab);
+            // Otherwise each call of dpkg indexes all manual pages of the machine, which can take a minute.
+            Files.deleteIfExists(Path.of("/var/lib/man-db/auto-update"));
             List<String> links = node.links();
             List<Path> traces = traces();
 
