@@ -195,7 +195,12 @@ class DirectKernelKernelTest {
         kernel.renewLease();
         Frame probe = new Frame(CARD, PEER_CARD, packet(PEER_PROBES, OWN_PROBES, false));
         assertThat(pass(wire, probe, pod)).isEmpty();
-        assertThat(kernel.port().receive(Duration.ofSeconds(10))).contains(Optional.of(probe.packet));
+        // The probe may be queued behind several batches of the IPv6 announcements that new links send.
+        List<Optional<Probe>> batch;
+        do {
+            batch = kernel.port().receive(Duration.ofSeconds(10));
+        } while (!batch.isEmpty() && batch.stream().allMatch(Optional::isEmpty));
+        assertThat(batch).contains(Optional.of(probe.packet));
     }
 
     private void assertCarriesBothDirections() throws IOException {
