@@ -106,7 +106,7 @@ final class LocalAgentAdapter implements LocalAgent {
                 TIMEOUT,
                 failure -> new IOException(
                         switch (failure.reason()) {
-                            case FAILED -> failure.cause().toString();
+                            case FAILED -> Futures.message(failure.cause());
                             case TIMED_OUT -> "no response within " + TIMEOUT.toSeconds() + " s";
                             case INTERRUPTED -> "interrupted";
                         },
