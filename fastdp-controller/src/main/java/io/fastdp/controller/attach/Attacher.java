@@ -187,12 +187,14 @@ public final class Attacher {
         if (!hostEnd.isUp()) {
             route.links().setUp(hostEnd.index());
         }
-        Optional<String> alias = PortAlias.of(wanted, new GatewayRecords(route, master).of(wanted));
+        List<IpPrefix> ranges = services.get();
+        Set<IpPrefix> gateways = ranges.isEmpty() && wanted.options().routes().isEmpty()
+                ? Set.of()
+                : ContainerEndConfigurer.addresses(route, master);
+        Optional<String> alias = PortAlias.of(wanted, GatewayRecords.of(wanted, gateways));
         if (alias.isPresent()) {
             route.links().setAlias(hostEnd.index(), alias.get());
         }
-        List<IpPrefix> ranges = services.get();
-        Set<IpPrefix> gateways = ranges.isEmpty() ? Set.of() : ContainerEndConfigurer.addresses(route, master);
         return inside(namespace, wanted.interfaceName(), (inside, inner) -> {
                     configure(wanted, hostEnd, host.isNew(), new ContainerEndConfigurer(inside, inner), added);
                     if (!ranges.isEmpty()) {
@@ -396,9 +398,10 @@ public final class Attacher {
 
     /** Removes an address and its derived IPv6 addresses from the bridge; returns whether the bridge had it. */
     public boolean hide(Cidr address) throws BridgeException {
-        return withErrorContext(
-                "hide " + address + " of " + bridge,
-                () -> ContainerEndConfigurer.removeAddress(route, bridge(), address));
+        return withErrorContext("hide " + address + " of " + bridge, () -> {
+            gatewayRecords().replace(address, Optional.empty());
+            return ContainerEndConfigurer.removeAddress(route, bridge(), address);
+        });
     }
 
     /**

@@ -5,11 +5,13 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.net.Inet4Address;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Records in each {@link PortAlias} which address of the bridge is the container's gateway. The records outlive both
@@ -26,16 +28,14 @@ public final class GatewayRecords {
     }
 
     /** Returns the address of the bridge to which the requested routes lead, if there is one. */
-    Optional<Cidr> of(InterfaceRequest request) throws NetlinkException {
+    static Optional<Cidr> of(InterfaceRequest request, Set<IpPrefix> bridgeAddresses) {
         List<Inet4Address> nextHops = request.options().routes().stream()
                 .flatMap(each -> each.gateway().stream())
                 .map(Ipv6Range::ipv4Of)
                 .toList();
-        return nextHops.isEmpty()
-                ? Optional.empty()
-                : Cidr.ipv4(ContainerEndConfigurer.addresses(route, bridge)).stream()
-                        .filter(each -> nextHops.contains(each.address()))
-                        .findFirst();
+        return Cidr.ipv4(bridgeAddresses).stream()
+                .filter(each -> nextHops.contains(each.address()))
+                .findFirst();
     }
 
     /**

@@ -206,7 +206,6 @@ public final class HostGateway implements HostAttachment, Closeable {
 
     @Override
     public synchronized CompletionStage<Boolean> hide(Attacher attacher, Cidr address) throws IOException {
-        attacher.gatewayRecords().replace(address, Optional.empty());
         boolean removed = attacher.hide(address);
         exposures.remove(address);
         hostOnly.set(address, false, exposures.all());
