@@ -17,6 +17,9 @@ import org.junit.jupiter.api.Assumptions;
  */
 public final class Environment {
 
+    /** The queue sets this variable to say which tests of a class run. */
+    public static final String SCOPE_VARIABLE = "FASTDP_E2E_SCOPE";
+
     private Environment() {}
 
     public static void requireKernel() {
@@ -93,7 +96,7 @@ public final class Environment {
 
     /** Whether the queue of tests has started this lab. A benchmark has the machine to itself, and needs exact times. */
     static boolean sharesProcessors() {
-        return System.getenv("FASTDP_E2E_SCOPE") != null;
+        return System.getenv(SCOPE_VARIABLE) != null;
     }
 
     /** Whether programs take five to ten times as long as on the machine's own kernel. */
@@ -125,7 +128,7 @@ public final class Environment {
 
     /** Whether tests try as many cases as they offer. */
     public static boolean thorough() {
-        return "thorough".equals(variable("FASTDP_E2E_SCOPE", "thorough"));
+        return "thorough".equals(variable(SCOPE_VARIABLE, "thorough"));
     }
 
     /** Returns the seed of a class that is marked with {@link Seeds}. */

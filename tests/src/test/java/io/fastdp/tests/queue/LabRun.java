@@ -15,7 +15,6 @@ import org.junit.platform.reporting.legacy.xml.LegacyXmlReportGeneratingListener
 
 /** Runs end-to-end classes or benchmarks one after another inside a lab, and writes their reports. */
 final class LabRun {
-    static final String SCOPE_VARIABLE = "FASTDP_E2E_SCOPE";
 
     private static final PrintWriter OUTPUT = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
 
@@ -35,7 +34,8 @@ final class LabRun {
                 Runtime.getRuntime().halt(2);
             }
         });
-        Scope scope = RunOptions.choice(Scope.values(), System.getenv().getOrDefault(SCOPE_VARIABLE, "thorough"));
+        Scope scope =
+                RunOptions.choice(Scope.values(), System.getenv().getOrDefault(Environment.SCOPE_VARIABLE, "thorough"));
         boolean failed = false;
         for (String name : names) {
             Class<?> test = Class.forName(name, false, LabRun.class.getClassLoader());

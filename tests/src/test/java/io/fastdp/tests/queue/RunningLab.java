@@ -1,5 +1,6 @@
 package io.fastdp.tests.queue;
 
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.run.Need;
 import java.io.File;
 import java.io.IOException;
@@ -46,7 +47,7 @@ record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished
         Map<String, String> variables = builder.environment();
         units.forEach(unit -> variables.putAll(provisions.variables(unit)));
         variables.put("FASTDP_E2E_CONFIGURATION", setting.configuration().toString());
-        variables.put(LabRun.SCOPE_VARIABLE, setting.scope().toString());
+        variables.put(Environment.SCOPE_VARIABLE, setting.scope().toString());
         setting.seed().ifPresent(seed -> variables.put("FASTDP_E2E_SEED", String.valueOf(seed)));
         return new RunningLab(builder.start(), place, new ArrayDeque<>(units), log);
     }
