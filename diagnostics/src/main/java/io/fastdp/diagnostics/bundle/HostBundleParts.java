@@ -9,6 +9,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -217,7 +218,7 @@ public final class HostBundleParts {
                     .filter(line -> AGENT_VARIABLES.matcher(line).matches())
                     .collect(Collectors.joining("\n", "\n", "\n\n")));
             all.append(readOrEmpty(process.resolve("status"))).append("\nthread, state, wait channel\n");
-            for (Path thread : list(process.resolve("task"), "*")) {
+            for (Path thread : threads(process)) {
                 String state = readOrEmpty(thread.resolve("stat")).replaceFirst("(?s).*\\) (.).*", "$1");
                 all.append(readOrEmpty(thread.resolve("comm")).strip())
                         .append(", ")
@@ -231,5 +232,13 @@ public final class HostBundleParts {
             throw new IOException("no agent runs on this host, or not as this user");
         }
         return all.toString();
+    }
+
+    private static List<Path> threads(Path process) {
+        try {
+            return list(process.resolve("task"), "*");
+        } catch (IOException | DirectoryIteratorException e) {
+            return List.of(); // the agent has just exited, as it does in a crash loop
+        }
     }
 }

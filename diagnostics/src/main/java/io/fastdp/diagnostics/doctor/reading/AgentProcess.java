@@ -58,6 +58,8 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
     /** The index of the start time in {@code /proc/PID/stat}, counted from the state field. */
     private static final int START_TIME_FIELD = 19;
 
+    private static final int PARENT_FIELD = 1;
+
     /**
      * One thread of the process.
      *
@@ -69,21 +71,35 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
 
     /** Returns the {@code /proc} directories of all agents, in any network namespace. */
     public static List<Path> folders() throws IOException {
-        return folders(AGENT);
+        return agentsIn(PROCESSES);
     }
 
-    private static List<Path> folders(Pattern commandLine) throws IOException {
-        return Directories.matching(PROCESSES, "[0-9]*").stream()
-                .filter(process ->
-                        commandLine.matcher(text(process.resolve("cmdline"))).matches())
+    static List<Path> agentsIn(Path processes) throws IOException {
+        return folders(processes, AGENT);
+    }
+
+    private static List<Path> folders(Path processes, Pattern commandLine) throws IOException {
+        return Directories.matching(processes, "[0-9]*").stream()
+                .filter(process -> {
+                    String own = text(process.resolve("cmdline"));
+                    return commandLine.matcher(own).matches() && !isForkOrGone(process, own);
+                })
                 .toList();
+    }
+
+    /** A child has its parent's command line until it has executed its own program, such as iptables. */
+    private static boolean isForkOrGone(Path process, String commandLine) {
+        String[] stat = stat(process);
+        return stat.length <= PARENT_FIELD
+                || commandLine.equals(
+                        text(process.resolveSibling(stat[PARENT_FIELD]).resolve("cmdline")));
     }
 
     /** Returns this process and all fastdp agents and commands, in any network namespace, that have just started. */
     static List<ProcessHandle> starting() {
         List<ProcessHandle> starting = new ArrayList<>(List.of(ProcessHandle.current()));
         try {
-            folders(ANY_COMMAND).stream()
+            folders(PROCESSES, ANY_COMMAND).stream()
                     .filter(folder -> read(folder)
                             .filter(agent -> agent.age.compareTo(WARM_UP) < 0)
                             .isPresent())
