@@ -18,10 +18,8 @@ import java.util.concurrent.TimeoutException;
 
 /** The {@code fastdp doctor} check that the Kubernetes API server answers the requests that the agent makes. */
 public record ApiServerCheck(ApiServerConfig access) implements ExternalCheck {
-    /** Both timeouts together fit the doctor's limit for one check. The kernel accepts connections however busy the server is. */
-    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1300);
-
-    private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1500);
+    /** The share of the check's time for connecting. The kernel accepts connections however busy the server is. */
+    private static final double CONNECT_SHARE = 0.45;
 
     /** The HTTP statuses of an overloaded server. */
     private static final Set<Integer> BUSY = Set.of(429, 503, 504);
@@ -33,12 +31,12 @@ public record ApiServerCheck(ApiServerConfig access) implements ExternalCheck {
 
     /** Throws if the server is too busy to answer, which is not a fault of this node. */
     @Override
-    public List<Finding> run(Optional<AgentReport> report) throws IOException {
-        ApiServerClient api = new ApiServerClient(access, REQUEST_TIMEOUT);
+    public List<Finding> run(Optional<AgentReport> report, Duration timeout) throws IOException {
+        ApiServerClient api = new ApiServerClient(access, timeout.dividedBy(2));
         Optional<InetSocketAddress> address = api.service();
         if (address.isPresent()) {
             try (Socket socket = new Socket()) {
-                socket.connect(address.get(), (int) CONNECT_TIMEOUT.toMillis());
+                socket.connect(address.get(), (int) (timeout.toMillis() * CONNECT_SHARE));
             } catch (IOException e) {
                 return List.of(finding("no connection to " + access.server() + ": " + e.getMessage(), false));
             }

@@ -35,7 +35,6 @@ import java.util.Optional;
  */
 public record DockerCheck(Path root) implements ExternalCheck {
     private static final String PLUGINS = "run/docker/plugins";
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final String START_PLUGIN =
             "start the plugin with `systemctl enable --now fastdp-docker`, or run fastdp-docker";
 
@@ -45,7 +44,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
     }
 
     @Override
-    public List<Finding> run(Optional<AgentReport> report) throws IOException {
+    public List<Finding> run(Optional<AgentReport> report, Duration timeout) throws IOException {
         if (!Files.exists(root.resolve("run/docker"))) {
             return List.of();
         }
@@ -69,7 +68,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
                     START_PLUGIN));
         }
         Optional<String> server = ours.get().dnsAddress();
-        DockerApi docker = new DockerApi(api, TIMEOUT);
+        DockerApi docker = new DockerApi(api, timeout.multipliedBy(2).dividedBy(3));
         List<DockerNetwork> networks = isPlugin || server.isPresent() ? docker.networks() : List.of();
         if (server.isPresent()) {
             found.addAll(names(server.get(), networks, docker));

@@ -52,7 +52,7 @@ public record KubeletReportCheck(
     }
 
     @Override
-    public List<Finding> run(Optional<AgentReport> report) throws IOException {
+    public List<Finding> run(Optional<AgentReport> report, Duration timeout) throws IOException {
         Path directory = root.resolve(CniNetworks.DIRECTORY);
         Optional<String> ours = CniNetworks.ours(directory);
         // Other checks report an agent that has not activated its configuration, and a file that precedes it.

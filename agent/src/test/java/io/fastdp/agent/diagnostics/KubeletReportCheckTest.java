@@ -147,6 +147,8 @@ class KubeletReportCheckTest {
                  "IPAM":{"Range":"10.32.0.0/12","Entries":null,"PendingAllocates":null}}
                 """);
         return new KubeletReportCheck(new PodNetworkStatus(api, "node1"), root, directories, () -> now)
-                .run(Optional.of(report)).stream().map(Finding::toString).collect(Collectors.joining("\n"));
+                .run(Optional.of(report), Duration.ofMinutes(1)).stream()
+                        .map(Finding::toString)
+                        .collect(Collectors.joining("\n"));
     }
 }

@@ -21,6 +21,7 @@ import io.fastdp.diagnostics.doctor.reading.DeviceReader;
 import io.fastdp.diagnostics.doctor.reading.DirectPathReader;
 import io.fastdp.diagnostics.doctor.reading.DoctorFileReader;
 import io.fastdp.diagnostics.doctor.reading.DoctorScan;
+import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.doctor.reading.DuplicateAddressReader;
 import io.fastdp.diagnostics.doctor.reading.FirewallReader;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
@@ -93,9 +94,9 @@ public final class Doctor {
      */
     public record Environment(HostResourceNames usual, Path root, CniDirectories cni, List<ExternalCheck> external) {}
 
-    /** Reads the node's state and runs all checks. Blocks for at most ten seconds. */
-    public NodeFindings diagnose() {
-        NodeReadings readings = read(part -> {}, false);
+    /** Reads the node's state and runs all checks. */
+    public NodeFindings diagnose(DoctorTimeout timeout) {
+        NodeReadings readings = read(new DoctorScan(timeout, part -> {}), false);
         return new NodeFindings(
                 Checks.evaluate(readings), readings.unseen(), readings.load().late(), readings.openAddresses());
     }
@@ -105,13 +106,12 @@ public final class Doctor {
      *
      * @param progress receives the name of each part before it is read
      */
-    public NodeReadings read(Consumer<String> progress) {
-        return read(progress, mayCapture);
+    public NodeReadings read(DoctorTimeout timeout, Consumer<String> progress) {
+        return read(new DoctorScan(timeout, progress), mayCapture);
     }
 
     /** @param samplesMulticast whether to measure flooded multicast, which no finding needs */
-    private NodeReadings read(Consumer<String> progress, boolean samplesMulticast) {
-        DoctorScan scan = new DoctorScan(progress);
+    private NodeReadings read(DoctorScan scan, boolean samplesMulticast) {
         CpuLoadReader load = CpuLoadReader.begin();
         AgentReader agentReader = new AgentReader(agent, scan, load);
         agentReader.begin();
@@ -242,7 +242,7 @@ public final class Doctor {
             found.addAll(scan.read("packet filter", List.of(), () -> HostRulesCheck.flushedTables(kernel)));
         }
         for (ExternalCheck check : environment.external()) {
-            found.addAll(scan.read(check.subject(), List.of(), () -> check.run(report)));
+            found.addAll(scan.read(check.subject(), List.of(), () -> check.run(report, scan.partTimeout())));
         }
         return found;
     }

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.report.AgentReport;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +19,8 @@ public interface ExternalCheck {
      * Runs the check. May block.
      *
      * @param report empty if no agent answers
+     * @param timeout the time after which the doctor interrupts the check
      * @throws IOException if the subject could not be examined, which is not a finding
      */
-    List<Finding> run(Optional<AgentReport> report) throws IOException;
+    List<Finding> run(Optional<AgentReport> report, Duration timeout) throws IOException;
 }

@@ -11,10 +11,16 @@ import java.util.function.Supplier;
  * @param node the node's nickname, or its peer name if it has none
  * @param peer its peer name
  * @param refusal why there is no response; empty if there is one
+ * @param isLate whether the request timed out
  * @param detail what the lack of a response says about the node's program
  */
 public record RpcReply<R>(
-        String node, String peer, Optional<String> refusal, RpcResult.Detail detail, Supplier<R> response) {
+        String node,
+        String peer,
+        Optional<String> refusal,
+        boolean isLate,
+        RpcResult.Detail detail,
+        Supplier<R> response) {
     /** Returns the response as {@link RpcKind#readResponse} reads it. A refusal counts as an object without members. */
     public R answer() {
         return response.get();

@@ -57,6 +57,7 @@ public record RpcResult(PeerId peer, Outcome outcome, Detail detail, String reas
                     outcome == Outcome.ANSWERED
                             ? Optional.empty()
                             : Optional.of(LogMessageFormatter.singleLine(reason)),
+                    outcome == Outcome.LATE,
                     detail.orElse(Detail.NONE),
                     Suppliers.memoize(() -> kind.readResponse(answer)));
         }

@@ -9,6 +9,7 @@ import io.fastdp.diagnostics.runtime.CniSearchPaths.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public record RuntimeConfigCheck(Path root) implements ExternalCheck {
     }
 
     @Override
-    public List<Finding> run(Optional<AgentReport> report) throws IOException {
+    public List<Finding> run(Optional<AgentReport> report, Duration timeout) throws IOException {
         Optional<String> installed = firstWithConfiguration(
                 KNOWN.stream().map(CniDirectories::configuration).toList());
         List<CniSearchPaths> runtimes;

@@ -7,6 +7,7 @@ import io.fastdp.diagnostics.doctor.check.Checks;
 import io.fastdp.diagnostics.doctor.check.DeviceCheck;
 import io.fastdp.diagnostics.doctor.check.HostRulesCheck;
 import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ReportReader;
@@ -35,7 +36,7 @@ class DoctorKernelTest {
         Doctor doctor = new Doctor(
                 kernel, noAgent, new Doctor.Environment(names, root, CniDirectories.USUAL, List.of()), false);
         try (NetworkNamespace own = NetworkNamespace.create()) {
-            return own.call(() -> doctor.read(part -> {}));
+            return own.call(() -> doctor.read(DoctorTimeout.DEFAULT, part -> {}));
         }
     }
 

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Pins the messages that released agents send and expect, and how invalid ones are read. */
@@ -31,6 +32,11 @@ class RpcKindTest {
                 "{}",
                 "{'findings':[{'severity':'error','what':'w','since':'2026-03-04T02:14:00Z','toDo':'t',"
                         + "'evidence':['e'],'repair':[]}],'version':'0.4.0','notSeen':['n'],'openAddresses':['fd00::1']}");
+        assertFormat(
+                DoctorRpcHandler.KIND,
+                "doctor",
+                "{'within':50000}",
+                "{'findings':[],'version':'0.7.0','notSeen':['n'],'openAddresses':[],'timedOut':true}");
         assertFormat(
                 LookupRpcHandler.KIND,
                 "lookup",
@@ -136,7 +142,8 @@ class RpcKindTest {
         RpcClient client = (kind, arguments, nodes, within) ->
                 List.of(RpcFormats.parse(json).asLenient(RpcResult.Entry.class));
 
-        RpcReply<?> reply = client.requestOne(DoctorRpcHandler.KIND, new RpcKind.Empty(), "any", Duration.ZERO);
+        RpcReply<?> reply = client.requestOne(
+                DoctorRpcHandler.KIND, new DoctorRpcHandler.Request(Optional.empty()), "any", Duration.ZERO);
 
         assertThat(json).contains("\"outcome\":\"unable\",\"detail\":\"weave_net\"");
         assertThat(reply.node()).isEqualTo("00:00:00:00:00:02");

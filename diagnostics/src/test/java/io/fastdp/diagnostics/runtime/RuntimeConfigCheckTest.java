@@ -7,6 +7,7 @@ import io.fastdp.diagnostics.doctor.finding.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -176,7 +177,9 @@ class RuntimeConfigCheckTest {
 
     private String findings() throws IOException {
         return new RuntimeConfigCheck(root)
-                .run(Optional.empty()).stream().map(Finding::toString).collect(Collectors.joining("\n"));
+                .run(Optional.empty(), Duration.ofMinutes(1)).stream()
+                        .map(Finding::toString)
+                        .collect(Collectors.joining("\n"));
     }
 
     /** Adds a process of root, and returns its directory. */

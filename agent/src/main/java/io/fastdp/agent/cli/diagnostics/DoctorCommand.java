@@ -4,6 +4,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
+import io.fastdp.agent.cli.client.ResponseTimeout;
 import io.fastdp.agent.cli.install.InstalledSettings;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
@@ -31,12 +32,12 @@ import io.fastdp.diagnostics.doctor.check.Checks;
 import io.fastdp.diagnostics.doctor.finding.ClusterFindings;
 import io.fastdp.diagnostics.doctor.finding.ClusterFindings.Shared;
 import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
 import io.fastdp.diagnostics.doctor.reading.OpenMesh;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ReportReader;
-import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -65,11 +66,6 @@ import java.util.function.Consumer;
 /** {@code fastdp doctor}: diagnoses this node and the other nodes, and prints each fault with its fix. Stateless. */
 public final class DoctorCommand {
     private static final int INCONCLUSIVE = 2;
-    /** The timeout for other nodes. With the command's own start, the total is ten seconds. */
-    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(9);
-
-    private static final Duration API_TIMEOUT = Duration.ofSeconds(3);
-
     private static final int MAX_NAMES = 4;
     private static final int MAX_FINDINGS_PER_NODE = 100;
     private static final String SET_A_PASSWORD = "create a password with 'fastdp new-password' and give it to every"
@@ -100,8 +96,10 @@ public final class DoctorCommand {
 
     public int run(List<String> arguments) {
         Arguments options;
+        DoctorTimeout timeout;
         try {
             options = Command.DOCTOR.parse(arguments).requireWords(0, 0);
+            timeout = timeout(options);
             if (options.option(Option.DOCTOR_NODE).isPresent()
                     && (options.has(Option.FIX) || options.has(Option.LOCAL))) {
                 throw new UsageException("--node checks another node and cannot be combined with --fix or --local");
@@ -111,32 +109,40 @@ public final class DoctorCommand {
             return INCONCLUSIVE;
         }
         boolean json = options.has(Option.DOCTOR_JSON);
-        Result result = diagnose(options);
+        Result result = diagnose(options, timeout);
         if (!json || !options.has(Option.FIX)) {
             show(result, json);
         }
         if (options.has(Option.FIX)) {
             if (fix(result.findings())) {
-                result = diagnose(options);
+                result = diagnose(options, timeout);
             }
             console.err().println("After --fix:");
             show(result, json);
         }
-        return !result.findings().isEmpty() ? Console.FAILED : result.inconclusive() ? INCONCLUSIVE : Console.OK;
+        result.coverage().advice(timeout).ifPresent(console.err()::println);
+        if (!result.findings().isEmpty()) {
+            return Console.FAILED;
+        }
+        return result.coverage().isInconclusive() ? INCONCLUSIVE : Console.OK;
     }
 
-    /**
-     * The result of one run.
-     *
-     * @param unseen a line for each part and each node that could not be checked
-     * @param inconclusive whether so little could be checked that an absence of findings means nothing
-     * @param nodes the number of other nodes that responded
-     */
+    private static DoctorTimeout timeout(Arguments options) throws UsageException {
+        DoctorTimeout timeout = ResponseTimeout.parseDuration(
+                        Option.DOCTOR_TIMEOUT, options.option(Option.DOCTOR_TIMEOUT))
+                .map(DoctorTimeout::new)
+                .orElse(DoctorTimeout.DEFAULT);
+        if (DoctorTimeout.DEFAULT.isLongerThan(timeout)) {
+            throw new UsageException("fastdp: --timeout must be at least "
+                    + DoctorTimeout.DEFAULT.total().toSeconds() + "s, which the checks may need on an idle node");
+        }
+        return timeout;
+    }
+
+    /** The result of one run. */
     record Result(
             List<Shared> findings,
-            List<String> unseen,
-            boolean inconclusive,
-            int nodes,
+            DoctorCoverage coverage,
             List<OpenNode> notes,
             NodeVersions versions,
             List<DoctorNote> advice) {}
@@ -162,20 +168,19 @@ public final class DoctorCommand {
         }
     }
 
-    private Result diagnose(Arguments options) {
+    private Result diagnose(Arguments options, DoctorTimeout timeout) {
         AgentClient client = new AgentClient(address);
         Optional<String> node = options.option(Option.DOCTOR_NODE);
         // --fix repairs only this node, so the others are not queried.
         Future<List<RpcReply<Response>>> replies = options.has(Option.LOCAL) || options.has(Option.FIX)
                 ? CompletableFuture.completedFuture(List.of())
-                : queryOtherNodes(new PeerRpcClient(client), node);
+                : queryOtherNodes(new PeerRpcClient(client), node, timeout);
         ClusterFindings findings = new ClusterFindings();
-        List<String> unseen = new ArrayList<>();
+        DoctorCoverage coverage = new DoctorCoverage();
         List<OpenNode> notes = new ArrayList<>();
         NodeVersions versions = new NodeVersions();
         List<DoctorNote> advice = new ArrayList<>();
         FloodedTraffic flooded = FloodedTraffic.NONE;
-        boolean inconclusive = node.isPresent();
         boolean hasAgent = true;
         ListMultimap<Boolean, String> isolating = ArrayListMultimap.create();
         if (node.isEmpty()) {
@@ -183,55 +188,59 @@ public final class DoctorCommand {
                             NetlinkKernel.host(),
                             new ReportReader(
                                     address.toString(), page -> client.get(page).body()),
-                            hostEnvironment(options),
+                            hostEnvironment(options, timeout),
                             true)
-                    .read(progress());
+                    .read(timeout, progress(options));
             Checks.evaluate(result).forEach(findings::add);
-            unseen.addAll(result.unseen());
+            coverage.addOwn(result.unseen(), result.load().late(), !result.isInconclusive());
             if (!result.openAddresses().isEmpty()) {
                 notes.add(new OpenNode(Optional.empty(), result.openAddresses()));
             }
             result.notes().forEach(note -> advice.add(new DoctorNote(note.what(), note.toDo())));
             InstalledSettings.warnings(
-                            Path.of(options.option(Option.DOCTOR_ROOT).orElse("/")), environment, unseen::add)
+                            Path.of(options.option(Option.DOCTOR_ROOT).orElse("/")), environment, coverage::addUnseen)
                     .forEach(warning -> advice.add(new DoctorNote(warning.what(), warning.fix())));
             advice.addAll(DoctorNote.ofDirectRouting(result.directRoutingCandidates()));
             result.lastingMulticast().map(DoctorNote::ofFloodedNodes).ifPresent(advice::addAll);
             flooded = result.flooded();
-            inconclusive = result.isInconclusive();
             hasAgent = result.hasAgent();
             isolating.put(result.isolatesSubnets(), "this node");
             result.agentVersion().ifPresent(versions::addOwn);
         }
-        int responses = hasAgent ? addRemoteFindings(replies, findings, unseen, notes, versions, isolating) : 0;
+        if (hasAgent) {
+            if (!replies.isDone()) {
+                progress(options).accept("other nodes");
+            }
+            addRemoteFindings(replies, findings, coverage, notes, versions, isolating);
+        }
         advice.addAll(DoctorNote.ofIsolation(isolating));
         if (!versions.areAllOthersWeaveNet()) { // Weave Net neither filters nor announces its groups
             advice.addAll(DoctorNote.ofFloodedTraffic(flooded));
         }
-        return new Result(findings.list(), unseen, inconclusive && responses == 0, responses, notes, versions, advice);
+        return new Result(findings.list(), coverage, notes, versions, advice);
     }
 
-    private static Future<List<RpcReply<Response>>> queryOtherNodes(PeerRpcClient others, Optional<String> node) {
+    private static Future<List<RpcReply<Response>>> queryOtherNodes(
+            PeerRpcClient others, Optional<String> node, DoctorTimeout timeout) {
         FutureTask<List<RpcReply<Response>>> task = new FutureTask<>(() -> others.request(
-                DoctorRpcHandler.KIND, new RpcKind.Empty(), node.stream().toList(), PEER_TIMEOUT));
+                DoctorRpcHandler.KIND,
+                DoctorRpcHandler.Request.of(timeout),
+                node.stream().toList(),
+                timeout.otherNodes()));
         Threads.start("fastdp-doctor-others", task);
         return task;
     }
 
-    /** Adds the findings of the other nodes, and returns how many nodes responded. */
-    private int addRemoteFindings(
+    private static void addRemoteFindings(
             Future<List<RpcReply<Response>>> replies,
             ClusterFindings findings,
-            List<String> unseen,
+            DoctorCoverage coverage,
             List<OpenNode> notes,
             NodeVersions versions,
             ListMultimap<Boolean, String> isolating) {
-        int responses = 0;
         try {
-            progress().accept("other nodes");
             for (RpcReply<Response> reply : replies.get()) {
-                reply.refusal().ifPresent(why -> unseen.add(reply.node() + ": " + why));
-                responses += reply.refusal().isPresent() ? 0 : 1;
+                coverage.add(reply);
                 reply.answer().findings().stream()
                         .limit(MAX_FINDINGS_PER_NODE)
                         .flatMap(finding -> finding.toFinding().stream())
@@ -243,14 +252,13 @@ public final class DoctorCommand {
                 }
             }
         } catch (ExecutionException e) {
-            unseen.add("other nodes: " + Futures.cause(e).getMessage());
+            coverage.addFailedQuery(Futures.cause(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return responses;
     }
 
-    private Doctor.Environment hostEnvironment(Arguments options) {
+    private Doctor.Environment hostEnvironment(Arguments options, DoctorTimeout timeout) {
         Optional<ApiServerConfig> kubernetes;
         try {
             kubernetes = Optional.of(KubernetesIntegration.access(environment, RoleCheck.requested(environment)));
@@ -264,7 +272,7 @@ public final class DoctorCommand {
         kubernetes.map(ApiServerCheck::new).ifPresent(external::add);
         CniDirectories cni = CniDirectories.of(environment);
         if (kubernetes.isPresent()) {
-            ApiServerClient api = new ApiServerClient(kubernetes.get(), API_TIMEOUT);
+            ApiServerClient api = new ApiServerClient(kubernetes.get(), timeout.part());
             PodNetworkStatus status = new PodNetworkStatus(api, new ManifestVariables(environment).nodeName());
             external.add(new KubeletReportCheck(status, Path.of(root), cni, Instant::now));
         } else {
@@ -273,12 +281,15 @@ public final class DoctorCommand {
         return new Doctor.Environment(defaults, Path.of(root), cni, external);
     }
 
-    private Consumer<String> progress() {
-        return terminal
-                ? what -> {
-                    console.err().print(CLEAR + "checking: " + what);
-                    console.err().flush();
-                }
+    private Consumer<String> progress(Arguments options) {
+        if (terminal) {
+            return what -> {
+                console.err().print(CLEAR + "checking: " + what);
+                console.err().flush();
+            };
+        }
+        return options.option(Option.DOCTOR_TIMEOUT).isPresent()
+                ? what -> console.err().println("checking: " + what)
                 : what -> {};
     }
 
@@ -289,22 +300,21 @@ public final class DoctorCommand {
         if (json) {
             console.out()
                     .println(json(
-                            result.findings(), result.unseen(), result.notes(), result.versions(), result.advice()));
+                            result.findings(),
+                            result.coverage().unseen(),
+                            result.notes(),
+                            result.versions(),
+                            result.advice()));
             return;
         }
         result.findings().forEach(shared -> console.out().println(text(shared, Instant.now())));
-        if (result.findings().isEmpty() && !result.inconclusive()) {
-            console.out()
-                    .println("Nothing is wrong with this node"
-                            + (result.nodes() == 0
-                                    ? ""
-                                    : " and " + result.nodes() + (result.nodes() == 1 ? " other" : " others"))
-                            + ", as far as can be checked from here.");
+        if (result.findings().isEmpty() && !result.coverage().isInconclusive()) {
+            console.out().println(result.coverage().summary());
         }
         console.out().print(text(result.notes()));
         console.out().print(result.versions().text(DoctorCommand::names));
         result.advice().forEach(note -> console.out().print(note.text()));
-        result.unseen().forEach(line -> console.err().println("not seen: " + line));
+        result.coverage().unseen().forEach(line -> console.err().println("not seen: " + line));
     }
 
     /** All nodes of a mesh share the password, so the advice is printed once. */

@@ -12,8 +12,8 @@ public final class DiagnosticsHelp {
             describe(Command.DOCTOR, "[" + Option.FIX + "]", "find faults and say how to fix them")
                     .text("""
                             Checks all nodes for faults, and lists each fault with its fix, the most severe first.
-                            Start here when something does not work. The check takes at most 10 seconds. Run it as
-                            root, because other users cannot read the firewall rules.""")
+                            Start here when something does not work. By default, the check takes at most 10 seconds.
+                            Run it as root, because other users cannot read the firewall rules.""")
                     .text("If this node's agent is not running, the command checks only this node.")
                     .text("""
                             A line that starts with `note:` is advice, and does not change the exit status. You get one

@@ -59,11 +59,12 @@ public enum Command {
     DNS_LOOKUP("NAME"),
     DNS_ARGS(""),
     DOCTOR(
-            "[% | % NAME] [%] [%] [% /]",
+            "[% | % NAME] [%] [%] [% TIME] [% /]",
             Option.LOCAL,
             Option.DOCTOR_NODE,
             Option.FIX,
             Option.DOCTOR_JSON,
+            Option.DOCTOR_TIMEOUT,
             Option.DOCTOR_ROOT,
             Option.STOPPED_BRIDGE,
             Option.STOPPED_DATAPATH,

@@ -61,6 +61,9 @@ public enum Option {
     DOCTOR_JSON("--json", """
             Print the result as JSON. The key `findings` lists the faults, and `notSeen` what could not be checked. The
             key `notes` is present only if there are notes."""),
+    DOCTOR_TIMEOUT("--timeout TIME", """
+            Allow more than 10 seconds, such as `2m` on an overloaded node, and show the progress on standard error.
+            Other nodes get at most 50 seconds."""),
     DOCTOR_ROOT("--host-root DIRECTORY", """
             Where the host's root directory is mounted, if the command runs in a container."""),
     GROUP("--group GROUP", """

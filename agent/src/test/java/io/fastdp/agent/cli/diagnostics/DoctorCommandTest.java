@@ -108,7 +108,8 @@ class DoctorCommandTest {
     void aResponseWithoutValidAddressesGivesNoNote() {
         assertThat(OpenNode.of(reply("node02", "\033[2J", "1.2.3", "fe80::1%x")))
                 .isEmpty();
-        assertThat(OpenNode.of(new RpcReply<>("released", "", Optional.empty(), Detail.NONE, response(Map.of()))))
+        assertThat(OpenNode.of(
+                        new RpcReply<>("released", "", Optional.empty(), false, Detail.NONE, response(Map.of()))))
                 .isEmpty();
     }
 
@@ -168,7 +169,8 @@ class DoctorCommandTest {
         versions.addOwn("0.5.0");
         assertThat(versions.areAllOthersWeaveNet()).isFalse();
 
-        versions.add(new RpcReply<>("weave", "", Optional.of("Weave Net"), Detail.WEAVE_NET, response(Map.of())));
+        versions.add(
+                new RpcReply<>("weave", "", Optional.of("Weave Net"), false, Detail.WEAVE_NET, response(Map.of())));
         assertThat(versions.areAllOthersWeaveNet()).isTrue();
 
         versions.add(reply("node03"));
@@ -181,7 +183,7 @@ class DoctorCommandTest {
 
     private static RpcReply<DoctorRpcHandler.Response> reply(String node, String... addresses) {
         return new RpcReply<>(
-                node, "", Optional.empty(), Detail.NONE, response(Map.of("openAddresses", List.of(addresses))));
+                node, "", Optional.empty(), false, Detail.NONE, response(Map.of("openAddresses", List.of(addresses))));
     }
 
     @Test

@@ -84,6 +84,7 @@ class NodeVersionsTest {
                 node,
                 "",
                 Optional.empty(),
+                false,
                 Detail.NONE,
                 () -> DoctorRpcHandler.KIND.readResponse(JsonField.root(answer)));
     }
@@ -93,6 +94,7 @@ class NodeVersionsTest {
                 node,
                 "",
                 Optional.of("no response"),
+                false,
                 detail,
                 answered(node, Map.of()).response());
     }

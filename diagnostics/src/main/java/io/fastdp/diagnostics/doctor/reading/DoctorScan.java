@@ -1,6 +1,8 @@
 package io.fastdp.diagnostics.doctor.reading;
 
+import com.google.common.base.Throwables;
 import io.fastdp.base.concurrent.Threads;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,22 +21,22 @@ import java.util.function.Consumer;
  * times out, that part is recorded as unknown rather than as absent or broken. Confined to one thread.
  */
 public final class DoctorScan {
-    /** The time limit of the whole scan. */
-    private static final Duration LIMIT = Duration.ofSeconds(9);
-    /** The timeout of one part. */
-    private static final Duration PART_TIMEOUT = Duration.ofSeconds(3);
     /** The timeout of one part after the deadline, so that fast parts are still read. */
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(50);
 
     /** The reason recorded for a part that timed out. */
     static final String TIMED_OUT = "timed out";
 
+    private final DoctorTimeout timeout;
     private final Consumer<String> progress;
     private final long start = System.nanoTime();
     /** The names of the unknown parts, grouped by reason. */
     private final Map<String, List<String>> unseen = new LinkedHashMap<>();
 
-    public DoctorScan(Consumer<String> progress) {
+    private boolean hasRequestTimedOut;
+
+    public DoctorScan(DoctorTimeout timeout, Consumer<String> progress) {
+        this.timeout = timeout;
         this.progress = progress;
     }
 
@@ -49,8 +51,15 @@ public final class DoctorScan {
         } catch (ExecutionException e) {
             String reason = e.getCause() == null ? null : e.getCause().getMessage();
             markUnknown(what, reason == null ? e.toString() : reason);
+            hasRequestTimedOut |= Throwables.getCausalChain(e).stream()
+                    .anyMatch(cause -> cause instanceof TimeoutException || cause instanceof SocketTimeoutException);
         }
         return fallback;
+    }
+
+    /** The time limit of one part. */
+    public Duration partTimeout() {
+        return timeout.part();
     }
 
     /** Starts reading a part in the background. */
@@ -63,7 +72,7 @@ public final class DoctorScan {
 
     /** Waits for a part, for callers that handle each failure differently. A timeout does not cancel the task. */
     <T> T await(FutureTask<T> task) throws TimeoutException, ExecutionException {
-        long left = Math.min(PART_TIMEOUT.toNanos(), LIMIT.toNanos() - elapsedNanos());
+        long left = Math.min(timeout.part().toNanos(), timeout.scan().toNanos() - elapsedNanos());
         try {
             return task.get(Math.max(MIN_TIMEOUT.toNanos(), left), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -98,9 +107,9 @@ public final class DoctorScan {
         }
     }
 
-    /** Whether any part timed out. */
+    /** Whether any part timed out, or a request that it sent. */
     public boolean hasTimedOut() {
-        return unseen.containsKey(TIMED_OUT);
+        return hasRequestTimedOut || unseen.containsKey(TIMED_OUT);
     }
 
     /** Lists the unknown parts, one line per reason. */

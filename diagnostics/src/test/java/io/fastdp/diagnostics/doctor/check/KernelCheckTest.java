@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.diagnostics.doctor.reading.AgentSnapshot.State;
 import io.fastdp.diagnostics.doctor.reading.DoctorFileReader;
 import io.fastdp.diagnostics.doctor.reading.DoctorScan;
+import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.packetpath.HostFault;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
@@ -106,7 +107,7 @@ class KernelCheckTest {
         Files.writeString(Files.createDirectories(root.resolve("etc")).resolve("os-release"), "ID=fedora\n");
         SimulatedReadings node = new SimulatedReadings();
         node.files = new DoctorFileReader(root, CniDirectories.USUAL)
-                .read(root + "/weave", List.of(), new DoctorScan(part -> {}));
+                .read(root + "/weave", List.of(), new DoctorScan(DoctorTimeout.DEFAULT, part -> {}));
         node.connections = List.of(SimulatedReadings.overSleeve("this node has no openvswitch", false));
 
         assertThat(node.first().toDo())

@@ -37,7 +37,9 @@ class AgentReaderTest {
                                 fastdp_sleeve_drops_total{reason="queue_full"} 3.0
                                 fastdp_upcalls_lost_total 5.0
                                 fastdp_foreign_flows_total 1.0
-                                """))), new DoctorScan(what -> {}), CpuLoadReader.begin());
+                                """))),
+                new DoctorScan(DoctorTimeout.DEFAULT, what -> {}),
+                CpuLoadReader.begin());
 
         reader.begin();
         AgentSnapshot pages = reader.end();
@@ -49,7 +51,7 @@ class AgentReaderTest {
 
     @Test
     void unreadableReportIsUnknownAndNamesTheKey() {
-        DoctorScan look = new DoctorScan(what -> {});
+        DoctorScan look = new DoctorScan(DoctorTimeout.DEFAULT, what -> {});
         AgentReader reader =
                 new AgentReader(agent(REPORT.replace("Port", "Prot"), new ArrayDeque<>()), look, CpuLoadReader.begin());
 
@@ -65,7 +67,7 @@ class AgentReaderTest {
                 new ReportReader("here", page -> {
                     throw new IOException("connection refused");
                 }),
-                new DoctorScan(what -> {}),
+                new DoctorScan(DoctorTimeout.DEFAULT, what -> {}),
                 CpuLoadReader.begin());
 
         reader.begin();

@@ -31,7 +31,7 @@ class DoctorFileReaderTest {
         write("etc/cni/net.d/00-off.conf.disabled", "");
 
         HostFiles files = new DoctorFileReader(root, CniDirectories.USUAL)
-                .read(root + "/weave", List.of(), new DoctorScan(what -> {}));
+                .read(root + "/weave", List.of(), new DoctorScan(DoctorTimeout.DEFAULT, what -> {}));
 
         assertThat(files.plugins()).containsExactly("05-bridge.conf", "10-weave.conflist");
         assertThat(files.ours()).contains("10-weave.conflist");
@@ -40,7 +40,7 @@ class DoctorFileReaderTest {
     @Test
     void diskProbeLeavesNoFile() throws IOException {
         HostFiles files = new DoctorFileReader(root, CniDirectories.USUAL)
-                .read(root + "/weave", List.of(), new DoctorScan(what -> {}));
+                .read(root + "/weave", List.of(), new DoctorScan(DoctorTimeout.DEFAULT, what -> {}));
 
         assertThat(files.unwritable()).isEmpty();
         assertThat(files.free()).isPositive();

@@ -1,12 +1,18 @@
 package io.fastdp.tests.e2e.diagnostics;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fastdp.tests.lab.Cluster;
+import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.DoctorRuns;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.RunsIn;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +46,30 @@ class DoctorFalseAlarmIT {
             DoctorRuns.keepBusy(cluster.lab());
 
             DoctorRuns.expectNoFault(RUNS, nodes);
+        }
+    }
+
+    @Test
+    void aLongerTimeoutCompletesEveryCheckOnAnOverloadedNode() {
+        try (Cluster cluster = Cluster.startSleeveOnly(2, RULES)) {
+            Node node = withPods(cluster).get(0);
+            for (int perProcessor = 0; perProcessor < 15; perProcessor++) {
+                DoctorRuns.keepBusy(cluster.lab());
+            }
+
+            CommandResult result = RunningCommand.run(
+                    Duration.ofMinutes(5),
+                    "ip",
+                    "netns",
+                    "exec",
+                    node.name(),
+                    Environment.program().toString(),
+                    "doctor",
+                    "--timeout=2m",
+                    "--host-root=" + cluster.lab().directory("host"));
+
+            assertThat(result.errors()).contains("checking: packet filter").doesNotContain("not seen", "--timeout");
+            assertThat(DoctorRuns.findings(result)).startsWith(DoctorRuns.HEALTHY);
         }
     }
 
