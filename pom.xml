@@ -694,9 +694,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Page faults are expensive in a virtual machine. Only Linux knows the option that avoids most of them. -->
+          <!-- Page faults are expensive in a virtual machine. Only Linux knows the option that avoids most of them. Each
+               module would verify the bytecode of the same libraries again; the agents of the end-to-end tests do verify it. -->
           <argLine>
             ${test.javaagent} ${test.compiler} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
+            -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
           </argLine>
           <!-- Java encodes file names and a child's environment by the locale, and a container has none. -->
           <environmentVariables>

@@ -139,6 +139,7 @@ exec_test_program() {
     java_home=${FASTDP_JAVA_HOME:-${JAVA_HOME:-}} main=io.fastdp.tests.$1 built=$root/tests/target/unchecked
     shift
     exec "${java_home:+$java_home/bin/}java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Xmx${FASTDP_E2E_HEAP:-256m}" -XX:-UsePerfData \
+        -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
         -Djdk.lang.Process.launchMechanism=VFORK -cp "$built/test-classes:$built/lib/*" "$main" "$@"
 }
 

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fuzzes the decoders: for any bytes they throw only their one exception, and accepted values are usable. */
+@Tag("slow")
 class CodecFuzzTest {
     private static final int ITERATIONS = Integer.getInteger("fastdp.fuzz.iterations", 5_000);
 

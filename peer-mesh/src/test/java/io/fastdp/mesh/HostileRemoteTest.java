@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Malformed octets close the connection that they came through, and affect nothing else. */
@@ -84,6 +85,7 @@ class HostileRemoteTest {
     }
 
     @Test
+    @Tag("slow")
     void randomOctetsCostOneConnection() {
         for (int round = 0; round < ROUNDS; round++) {
             byte[] octets = new byte[16 + random.nextInt(200)];

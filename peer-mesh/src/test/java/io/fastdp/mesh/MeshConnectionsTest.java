@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -337,6 +338,7 @@ class MeshConnectionsTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeThatComesToAFullMeshAtItsLimitReachesAll() {
         List<Host> full = meshAtItsLimit(1, 21);
         Host late = harness.start(22, config -> config.withConnectionLimit(20));

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class MeshPasswordChangeTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("slow")
     void eachConnectionIsReplacedOnceAndTheRemovalEndsOnlyThoseOfTheLostHost(long seed) {
         MeshHarness harness = new MeshHarness(seed);
         List<Host> hosts = new ArrayList<>();

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class EventFileWriterTest {
     }
 
     @Test
+    @Tag("slow")
     void theNewestMegabytesAreKept() throws IOException {
         String filling = "x".repeat(1900);
         int count = 2 * 32 * 1024 * 1024 / 1900;

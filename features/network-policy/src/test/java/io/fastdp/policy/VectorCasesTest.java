@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,6 +58,7 @@ class VectorCasesTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("slow")
     void evaluatorAndTablesAgreeWithTheTruthTable(Case given) {
         Scene scene =
                 new Scene(VECTORS.get("worlds").get(given.json().get("world").asText()));

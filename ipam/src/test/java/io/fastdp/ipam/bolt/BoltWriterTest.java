@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BoltWriterTest {
     private static final int ITERATIONS = Integer.getInteger("fastdp.fuzz.iterations", 5_000) / 20;
 
     @Test
+    @Tag("slow")
     void randomContentsAreReadBackAndFollowTheFormat() throws MalformedBoltException {
         Random random = new Random(5);
         for (int i = 0; i < ITERATIONS; i++) {

@@ -8,9 +8,11 @@ import io.fastdp.mesh.wire.GobWriter;
 import io.fastdp.mesh.wire.ProtocolException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fuzzes every decoder of the allocation channel, and the ring merge after it, with random and mutated bytes. */
+@Tag("slow")
 class AllocationFuzzTest {
     private static final long SEED = 20261121;
     private static final List<byte[]> STATES =

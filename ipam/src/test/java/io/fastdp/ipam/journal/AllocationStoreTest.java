@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -146,6 +147,7 @@ class AllocationStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void allChangesAreFoundAfterEachChange() throws IOException {
         store.close();
         store = AllocationStore.open(prefix, 5000);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -89,6 +90,7 @@ class DamagedJournalTest {
     }
 
     @Test
+    @Tag("slow")
     void flippedBitIsRepairedFromTheGenerationBeforeOrReported() {
         byte[] before = new DataFile(1, recover(wholeFiles.get(0)).content()).octets();
         int repaired = 0;
@@ -109,6 +111,7 @@ class DamagedJournalTest {
 
     /** While the snapshot is written, identifiers leave that are in it or not yet, and an address gets a new owner. */
     @Test
+    @Tag("slow")
     void damagedSnapshotWrittenInPartsIsRepairedOrReported() {
         SavedAllocations then =
                 state(RING, owns("a", "10.32.0.1/12"), owns("b", "10.32.0.2/12"), owns("c", "10.32.0.3/12"));

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -241,6 +242,7 @@ class RecoveredStateTest {
     }
 
     @Test
+    @Tag("slow")
     void aLongSnapshotIsManyRecords() {
         SavedAllocations many = state(
                 RING,

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RingPropertyTest {
@@ -24,6 +25,7 @@ class RingPropertyTest {
     private static final int STEPS = 80;
 
     @Test
+    @Tag("slow")
     void randomlyChangedRingsNeverContradictAndEndEqual() {
         for (int seed = 0; seed < WALKS; seed++) {
             try {
@@ -57,6 +59,7 @@ class RingPropertyTest {
 
     /** Merges arbitrary rings. */
     @Test
+    @Tag("slow")
     void noRingTakesAddressesInUse() {
         int updated = 0;
         for (int seed = 0; seed < FUZZ; seed++) {

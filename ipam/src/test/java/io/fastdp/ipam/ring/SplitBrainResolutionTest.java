@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SplitBrainResolutionTest {
@@ -111,6 +112,7 @@ class SplitBrainResolutionTest {
 
     /** In whatever order the peers meet, and whatever they did before, one ring remains. */
     @Test
+    @Tag("slow")
     void anyNumberOfRingsEndAsOne() {
         for (int seed = 0; seed < 2000; seed++) {
             Random random = new Random(seed);

@@ -6,6 +6,7 @@ import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.ipam.address.Span;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +17,7 @@ class SpaceRandomWalkTest {
     /** First addresses of windows that touch both ends, and cross the highest bit. */
     @ParameterizedTest
     @ValueSource(longs = {0, (1L << 31) - 90, (1L << 32) - 300})
+    @Tag("slow")
     void behavesLikeTheNaiveModel(long base) {
         for (int seed = 0; seed < 4; seed++) {
             new Walk(base, seed).run(STEPS);

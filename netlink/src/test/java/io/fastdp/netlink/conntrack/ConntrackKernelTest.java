@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses the connection tracking of the running kernel, in a network namespace for each test. */
@@ -150,6 +151,7 @@ class ConntrackKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void thousandsOfConnectionsAreListed() throws IOException {
         try (DatagramChannel socket = host.udp(TestNamespace.IPV4, 1000)) {
             for (int port = 10_000; port < 30_000; port++) {

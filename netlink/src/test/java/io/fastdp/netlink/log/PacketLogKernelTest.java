@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -108,6 +109,7 @@ class PacketLogKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void aFloodIsReadInPartAndTheRestCounted() throws IOException {
         long sent = 20_000;
         try (DatagramChannel client = host.udp(TestNamespace.IPV4, 1000);

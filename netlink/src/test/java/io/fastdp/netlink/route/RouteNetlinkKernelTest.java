@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses the running kernel, in network namespaces for each test. */
@@ -291,6 +292,7 @@ class RouteNetlinkKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void tenThousandNeighboursAndForwardingEntriesTakeOneBatchEach() throws IOException {
         LinkIndex bridge = bridge();
         LinkIndex port = port("vethwe-bridge", bridge);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,7 @@ class WireGuardCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void damagedRepliesAreReadOrRejectedAsMalformed() {
         Random random = new Random(1);
         for (int round = 0; round < 20_000; round++) {

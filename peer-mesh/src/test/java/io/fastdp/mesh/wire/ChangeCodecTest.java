@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,7 @@ class ChangeCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void fullMeshOfSixHundredIsSplitIntoPayloadsThatAreTaken() throws ProtocolException {
         List<ConnectionSummary> connections = IntStream.range(1, 600)
                 .mapToObj(number -> new ConnectionSummary(

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fuzzes every parser of untrusted input with random and mutated bytes. */
+@Tag("slow")
 class ParserFuzzTest {
     private static final long SEED = 20261121;
     private static final byte[] OWN_FEATURES =

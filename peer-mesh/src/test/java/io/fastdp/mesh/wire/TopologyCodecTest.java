@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -78,6 +79,7 @@ class TopologyCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void moreThanAMeshCanHoldIsRefused() {
         ConnectionSummary connection = new ConnectionSummary(PeerName.of(2), "", false, false);
         PeerSummary peer = PeerSummary.placeholder(PeerName.of(1));

@@ -17,6 +17,7 @@ import io.fastdp.sleeve.wire.PacketReader;
 import io.fastdp.sleeve.wire.PacketWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,7 @@ class AllocationTest {
 
     @ParameterizedTest
     @CsvSource({"true", "false"})
+    @Tag("slow")
     void sealedFrameIsSealedOpenedAndReadWithoutAnObject(boolean nativeLibrary) {
         PacketWriter writer = new PacketWriter(PeerName.of(1), true);
         PacketSealer sealer = nativeLibrary ? PacketSealer.of(KEY, true) : PacketSealer.withoutNativeLibrary(KEY, true);

@@ -127,6 +127,7 @@ class MtuSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void busyHostsThatDelayLoseAndStopMakeNoPathSmaller() {
         for (int seed = 0; seed < 20; seed++) {
             MtuSearchTest life = new MtuSearchTest();

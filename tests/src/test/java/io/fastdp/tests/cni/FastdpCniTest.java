@@ -68,6 +68,7 @@ class FastdpCniTest {
 
     /** Needs Debian's gcc-aarch64-linux-gnu and libc6-dev-arm64-cross. */
     @Test
+    @Tag("slow")
     void itCompilesForArm64() throws Exception {
         String compiler = "aarch64-linux-gnu-gcc";
         KernelAccess.requirePrograms(compiler);

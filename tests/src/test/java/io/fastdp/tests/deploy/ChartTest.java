@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Helm chart by rendering it with Helm. */
+@Tag("slow")
 class ChartTest {
 
     private static final Helm CHART =
@@ -88,7 +89,6 @@ class ChartTest {
     }
 
     @Test
-    @Tag("slow")
     void valuesOverrideThePreset() throws IOException {
         Manifest manifest = Manifest.parse(Manifest.renderChart(
                 "preset=Talos",
@@ -134,7 +134,6 @@ class ChartTest {
     }
 
     @Test
-    @Tag("slow")
     void invalidValuesAreNamedWithTheRemedy() {
         Map.of(
                         "preset=k8s", "preset \"k8s\" is unknown: choose one of k0s, k3s, microk8s, rke2, talos",
@@ -152,7 +151,6 @@ class ChartTest {
     }
 
     @Test
-    @Tag("slow")
     void switchesTakeTheAgentsWords() {
         for (String word : List.of("1", "t", "True", "y", "yes", "ON", "0", "f", "False", "n", "no", "OFF")) {
             assertThat(Manifest.renderChart("hostPID=" + word).contains("hostPID: true"))

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the manifests of a secondary network, and the chart's {@code mode: secondary}. */
+@Tag("slow")
 class SecondaryManifestTest {
 
     @ParameterizedTest
@@ -91,7 +92,6 @@ class SecondaryManifestTest {
     }
 
     @Test
-    @Tag("slow")
     void aPresetSetsTheDirectoriesButNotThePrimaryNetworksRange() throws IOException {
         Manifest manifest = Manifest.parse(Manifest.renderChart("mode=secondary", "preset=k3s"));
 

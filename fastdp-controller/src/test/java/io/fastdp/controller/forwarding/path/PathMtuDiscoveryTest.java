@@ -126,6 +126,7 @@ class PathMtuDiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void theLargestUsualSizeThatPassesIsFoundOnAnyPath() {
         for (long seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
@@ -271,6 +272,7 @@ class PathMtuDiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void questionsThatOvertakeHeartbeatsMakeNoPathSmaller() {
         for (long seed = 0; seed < 200; seed++) {
             PathMtuDiscoveryTest life = new PathMtuDiscoveryTest();
@@ -307,6 +309,7 @@ class PathMtuDiscoveryTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0.01, 0.02, 0.05})
+    @Tag("slow")
     void packetsLostByChanceMakeNoPathSmaller(double share) {
         for (int fits : new int[] {1450, 8950}) {
             PathMtuDiscoveryTest life = lossy(share, fits);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MembershipTableTest {
@@ -293,6 +294,7 @@ class MembershipTableTest {
     }
 
     @Test
+    @Tag("slow")
     void aWantedGroupStaysWantedWhateverOthersDo() {
         for (int seed = 0; seed < 20; seed++) {
             simulate(seed);

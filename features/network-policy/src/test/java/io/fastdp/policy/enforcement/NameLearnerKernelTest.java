@@ -24,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -87,6 +88,7 @@ class NameLearnerKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void expiredAddressStaysWhileItHasAConnection() throws IOException {
         answer(List.of(IDLE, IN_USE));
         assertThat(inKernel()).containsExactlyInAnyOrder(IDLE, IN_USE);

@@ -9,6 +9,7 @@ import io.fastdp.policy.model.ClusterRule.Action;
 import io.fastdp.policy.model.PolicyRule.PortRange;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,6 +99,7 @@ class ClusterPolicyReaderTest {
     }
 
     @Test
+    @Tag("slow")
     void noObjectMakesItThrow() {
         int read = Fuzzing.run(
                 1, List.of(json(ALL_KINDS)), IOException.class, text -> ClusterPolicyReader.read(Json.read(text)));

@@ -6,6 +6,7 @@ import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ class AddressesInUseIT {
     private static final Duration SAVED = Duration.ofSeconds(15);
 
     @Test
+    @Smoke
     void addressesSurviveTheLossOfTheFileTheyWereSavedIn() throws IOException {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);

@@ -8,7 +8,6 @@ import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RingReport;
-import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.time.Duration;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @AnyConfiguration
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Smoke
 class RangeDivisionIT {
 
     // Of six expected peers four must agree: all that are there.

@@ -35,7 +35,6 @@ class KubernetesPeersIT {
     /** It errs, breaks off, and hangs. */
     private static final List<Fault> FAULTS = List.of(Fault.status(500), Fault.status(0), new Fault(500, "", 60_000));
 
-    @Smoke
     @Test
     void spaceOfADeletedNodeComesBack() throws IOException {
         try (Lab lab = Lab.open();
@@ -95,6 +94,7 @@ class KubernetesPeersIT {
 
     /** What an earlier cluster left on its bridge is the address of a node that it joins. */
     @Test
+    @Smoke
     void networkIsUpOnlyWithAnAddressThatNoOtherNodeHas() throws IOException {
         try (Lab lab = Lab.open();
                 FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
