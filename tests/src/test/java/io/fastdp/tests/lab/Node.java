@@ -231,8 +231,8 @@ public final class Node {
     }
 
     /**
-     * Waits until all but the newest keys are gone: two associations. What is left of policies is one for each direction, and the
-     * one that keeps everybody else out.
+     * Waits until all but the newest keys are gone: two associations. Each direction then has one policy for the peer,
+     * and one that blocks cleartext with all other hosts.
      */
     public void awaitNewestKeysOnly() {
         Await.until(
@@ -240,10 +240,11 @@ public final class Node {
                 OLD_KEYS_GONE,
                 () -> run("ip", "xfrm", "state").output(),
                 () -> countXfrm("state") == 2);
-        assertThat(policies().lines().filter(line -> line.startsWith("src ")))
-                .hasSize(3)
+        assertThat(policies().lines().filter(line -> line.startsWith("src "))).hasSize(4);
+        assertThat(run("ip", "-oneline", "xfrm", "policy").orFail().output().lines())
                 .filteredOn(line -> line.startsWith("src 0.0.0.0/0 dst 0.0.0.0/0 proto udp dport 6784"))
-                .hasSize(1);
+                .map(line -> line.replaceFirst(".*dir (\\w+) .*", "$1"))
+                .containsExactlyInAnyOrder("in", "out");
     }
 
     /** Starts a capture on this node's underlay link, which {@link #packets} ends. */

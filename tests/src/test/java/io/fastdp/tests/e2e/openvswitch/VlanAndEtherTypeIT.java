@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -135,9 +136,17 @@ class VlanAndEtherTypeIT {
                 () -> agent.http("/metrics").output(),
                 () -> agent.metric("fastdp_misses_unflowed_total") > 0);
 
+        // The agent counts a miss before another thread has installed the flows of the earlier ones.
+        AtomicLong flows = new AtomicLong();
+        Await.until("steady number of flows", Lab.COMMAND_LIMIT, () -> flows + " flows", () -> {
+            long now = ends.cluster.node(1).flows().stream()
+                    .filter(flow -> flow.contains("vlan("))
+                    .count();
+            return flows.getAndSet(now) == now && now >= FLOWS_FOR_RARE_FRAMES / 2;
+        });
+
         assertThat(agent.log()).doesNotContain("refused flow");
-        assertThat(ends.cluster.node(1).flows().stream().filter(flow -> flow.contains("vlan(")))
-                .hasSizeBetween(FLOWS_FOR_RARE_FRAMES / 2, FLOWS_FOR_RARE_FRAMES + 300);
+        assertThat(flows).hasValueLessThanOrEqualTo(FLOWS_FOR_RARE_FRAMES + 300);
         assertThat(ends.cluster.node(2).flows()).hasSizeLessThan(500);
         ends.one.awaitPing(ends.two, ends.cluster::logs);
         SharedPair.Network.close();
