@@ -7,6 +7,7 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +27,10 @@ public final class FloodScenario {
 
     /** By the second node, with what it overheard of the pods' traffic; {@code what} names the overlay. */
     public static void assertSurvived(NodePair pair, String what, int port) throws IOException {
-        assertThat(pair.left().ping(pair.right(), 5, 0.1).lost()).isZero();
+        // A ping with a count waits only one interval for its last replies, and sleeve can be slower on a busy machine.
+        ContinuousPing ping = ContinuousPing.start(pair.left(), pair.right());
+        ping.awaitAnswers(10, pair.cluster()::logs);
+        ping.endWithoutLoss(pair.cluster()::logs);
         assertSurvived(pair, what, port, pair.cluster().node(2), capture(pair, port, pair.left(), pair.right()));
     }
 
