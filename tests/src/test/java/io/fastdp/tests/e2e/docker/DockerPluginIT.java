@@ -3,6 +3,7 @@ package io.fastdp.tests.e2e.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
@@ -38,6 +39,10 @@ class DockerPluginIT {
         for (DockerNode host : List.of(one, two)) {
             host.agent().awaitEstablished("fastdp", 1);
             host.docker(DockerNode.CREATE_NETWORK + "--subnet 10.32.0.0/16 lab");
+        }
+        if (Environment.isEmulated()) {
+            // The election takes longer there than the plugin may keep Docker waiting.
+            one.shell("fastdp prime").orFail();
         }
         one.run("client", "--network lab");
     }

@@ -26,6 +26,9 @@ public final class CommandTour implements AutoCloseable {
     private static final Pattern MISSING_TOOL =
             Pattern.compile("(?<!no modprobe: )Cannot run program|: not found|command not found|error while loading");
 
+    /** A command prints this notice whenever the agent takes more than a second. */
+    private static final String SLOW_AGENT = "waiting for the agent\n";
+
     private final Function<String, CommandResult> shell;
     private final List<String> calls = new ArrayList<>();
     private final SoftAssertions softly = new SoftAssertions();
@@ -41,7 +44,7 @@ public final class CommandTour implements AutoCloseable {
             CommandResult result = shell.apply(row.call());
             softly.assertThat(row.words()).as("the pattern of %s", row.call()).isNotBlank();
             softly.assertThat(String.valueOf(result.status())).as("%s", result).matches(row.outcome());
-            check(row.call(), result.output() + result.errors(), row.words());
+            check(row.call(), result.output() + result.errors().replace(SLOW_AGENT, ""), row.words());
         }
     }
 
