@@ -2,6 +2,7 @@ package io.fastdp.netlink.conntrack;
 
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetfilterMessage;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -85,6 +86,16 @@ public final class ConntrackNetlink implements Closeable {
                 ConntrackCodec.readTcp(message.payload()).ifPresent(entries);
             }
         });
+    }
+
+    /** Reads the drop counters, which many kernels do not list in {@code /proc}. */
+    public ConntrackDrops drops() throws NetlinkException {
+        String operation = "read the statistics of conntrack";
+        List<NetlinkMessage> replies = socket.dump(
+                operation,
+                NetlinkMessage.request(
+                        ConntrackDrops.GET, 0, NetfilterMessage.body(0, 0).toByteBuffer()));
+        return NetlinkCalls.decoding(operation, () -> ConntrackDrops.read(replies));
     }
 
     /** Looks up the connection in the default zone that has this tuple in either direction. It walks no table. */

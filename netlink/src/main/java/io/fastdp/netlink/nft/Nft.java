@@ -8,6 +8,7 @@ final class Nft {
     static final int NFPROTO_IPV4 = 2;
     static final int NFNL_SUBSYS_NFTABLES = 10;
     static final int NFNLGRP_NFTABLES = 7;
+    static final int NFNLGRP_NFTRACE = 9;
     static final int NFNL_MSG_BATCH_BEGIN = 0x10;
     static final int NFNL_MSG_BATCH_END = 0x11;
     static final int NFNL_BATCH_GENID = 1;
@@ -29,6 +30,7 @@ final class Nft {
     static final int NFT_MSG_DELSETELEM = 14;
     static final int NFT_MSG_NEWGEN = 15;
     static final int NFT_MSG_GETGEN = 16;
+    static final int NFT_MSG_TRACE = 17;
     static final int NFT_MSG_NEWOBJ = 18;
     static final int NFT_MSG_GETOBJ = 19;
     static final int NFT_MSG_DELOBJ = 20;
@@ -149,6 +151,7 @@ final class Nft {
     static final int NFT_META_IIFNAME = 6;
     static final int NFT_META_OIFNAME = 7;
     static final int NFT_META_IIFTYPE = 8;
+    static final int NFT_META_NFTRACE = 12;
     static final int NFT_META_NFPROTO = 15;
     static final int NFT_META_L4PROTO = 16;
     static final int NFT_META_PKTTYPE = 19;

@@ -301,6 +301,11 @@ public record NftRule(List<NftExpression> expressions, String comment) {
             return load(key).add(NftExpression.valueFrom(map), field.store());
         }
 
+        /** Has the kernel report the packet's further path to {@link NftTrace}. */
+        public Builder trace() {
+            return add(NftExpression.constant(new byte[] {1}), NftExpression.setMeta(Nft.NFT_META_NFTRACE));
+        }
+
         /** Exempts the packet from connection tracking. The chain must run before conntrack does. */
         public Builder untracked() {
             return add(NftExpression.notrack());
