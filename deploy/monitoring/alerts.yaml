@@ -53,6 +53,16 @@ groups:
           summary: "VXLAN is blocked between {{ $labels.instance }} and {{ $value }} other nodes; traffic falls back to sleeve, which is slower"
           description: "allow it in the firewalls between the nodes, or find the hop that drops full-size packets"
 
+      # A path with little traffic sends few heartbeats, so its loss does not show at every moment.
+      - alert: FastdpPacketLoss
+        expr: avg_over_time((fastdp_lossy_paths > bool 0)[15m:1m]) > 0.5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Paths from {{ $labels.instance }} to other nodes keep losing packets"
+          description: "measure the loss with 'fastdp verify'; look for a bad cable or an overloaded link, for example with 'ethtool -S'"
+
       - alert: FastdpNoDatapath
         expr: sum without (reason) (fastdp_sleeve_connections{reason="no_datapath"}) > 0
         for: 15m

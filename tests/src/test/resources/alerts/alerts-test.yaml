@@ -8,6 +8,8 @@ tests:
       - {series: 'fastdp_failed_connections{instance="a"}', values: '0x30 1x30'}
       - {series: 'weave_connections{instance="b",state="established",type="fastdp",encryption=""}', values: '5x60'}
       - {series: 'weave_connections{instance="b",state="failed",type="unknown",encryption=""}', values: '3x60'}
+      - {series: 'fastdp_lossy_paths{instance="a"}', values: '0x30 1x12 0x2 1x15'}
+      - {series: 'fastdp_lossy_paths{instance="b"}', values: '0x45 9x3 0x11'}
       - {series: 'fastdp_failed_connections{instance="b"}', values: '0x60'}
       - {series: 'fastdp_sleeve_connections{instance="b",reason="nat"}', values: '2x60'}
       - {series: 'fastdp_sleeve_connections{instance="a",reason="silence"}', values: '1x60'}
@@ -59,6 +61,7 @@ tests:
           - {labels: '{alertname="FastdpPathBlocked",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpNoConnection",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpSlowPath",instance="a"}', value: 1}
+          - {labels: '{alertname="FastdpPacketLoss",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpNoDatapath",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpDirectRoutingBlocked",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpOverloaded",instance="a"}', value: 1}

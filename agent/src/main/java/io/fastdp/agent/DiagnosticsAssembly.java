@@ -14,6 +14,7 @@ import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler;
 import io.fastdp.diagnostics.doctor.Doctor;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
+import io.fastdp.diagnostics.drops.DropsRpcHandler;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
 import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler;
@@ -83,6 +84,7 @@ final class DiagnosticsAssembly {
         rpc.register(
                 CaptureRpcHandler.KIND,
                 new CaptureRpcHandler(kernel, names, "fastdp " + ProgramVersion.text(), docker));
+        rpc.register(DropsRpcHandler.KIND, new DropsRpcHandler(kernel, names, docker, pages));
         rpc.register(BundleRpcHandler.KIND, new BundleRpcHandler(names.dbPrefix()));
     }
 }

@@ -16,6 +16,7 @@ import io.fastdp.agent.cli.datapath.DatapathCommand;
 import io.fastdp.agent.cli.diagnostics.BundleCommand;
 import io.fastdp.agent.cli.diagnostics.CaptureCommand;
 import io.fastdp.agent.cli.diagnostics.DoctorCommand;
+import io.fastdp.agent.cli.diagnostics.DropsCommand;
 import io.fastdp.agent.cli.diagnostics.EventsCommand;
 import io.fastdp.agent.cli.diagnostics.PolicyCommand;
 import io.fastdp.agent.cli.diagnostics.TraceCommand;
@@ -212,6 +213,7 @@ public final class Main {
             case DOCTOR ->
                 new DoctorCommand(environment, agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
             case VERIFY -> new VerifyCommand(agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
+            case DROPS -> new DropsCommand(client(), names(), console).run(arguments);
             case CAPTURE -> new CaptureCommand(client(), names(), console).run(arguments);
             case TRACE -> new TraceCommand(client(), names(), console).run(arguments);
             case DATAPATH -> new DatapathCommand(NetlinkKernel.host(), console).run(arguments);

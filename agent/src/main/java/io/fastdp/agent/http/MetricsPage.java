@@ -71,6 +71,14 @@ final class MetricsPage {
                 status.router().connections().stream()
                         .filter(ConnectionReport::isFault)
                         .count());
+        page.gauge(
+                "fastdp_lossy_paths",
+                "VXLAN paths from this node that keep losing packets.",
+                counters.lossShares().size());
+        page.gauge(
+                "fastdp_worst_path_loss_ratio",
+                "Share of lost heartbeats on the worst of the lossy paths.",
+                counters.lossShares().stream().reduce(0.0, Math::max));
         page.metrics.add(NatFormatter.peersReached(status.router()));
         Features.ALL.forEach(feature -> page.metrics.addAll(Features.metrics(feature, status)));
         page.metrics.add(Metrics.counter(

@@ -9,6 +9,7 @@ import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.kubernetes.objects.ObjectList;
 import io.fastdp.policy.enforcement.PolicyControl;
+import io.fastdp.policy.explain.DestinationNat;
 import io.fastdp.policy.explain.InvalidQueryException;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.PolicyReport;
@@ -76,9 +77,18 @@ final class PolicyHandler {
             case CHECK -> questions.change(policies(request.required("policies")));
             case EXPLAIN ->
                 questions.connection(
-                        request.required("source"), request.required("destination"), request.required("port"));
+                        request.required("source"),
+                        request.required("destination"),
+                        request.required("port"),
+                        nat(request));
             default -> questions.isolation(request.isTrue("all"));
         };
+    }
+
+    private static DestinationNat nat(ApiRequest request) {
+        return request.isTrue("service")
+                ? DestinationNat.DONE
+                : request.isTrue("translated") ? DestinationNat.PENDING : DestinationNat.NONE;
     }
 
     /** Parses a list as printed by {@code kubectl get networkpolicies -o json}. */

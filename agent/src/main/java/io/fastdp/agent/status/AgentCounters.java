@@ -20,6 +20,7 @@ import java.util.OptionalLong;
  * @param sleeve counters of sleeve, the fallback overlay that forwards traffic in user space
  * @param cniAdds durations of CNI ADD requests
  * @param refusedPods the number of pods whose ADD fails again and again
+ * @param lossShares the share of lost heartbeats of each path that keeps losing some
  */
 public record AgentCounters(
         Upcalls upcalls,
@@ -29,7 +30,8 @@ public record AgentCounters(
         long keyRenewals,
         Sleeve sleeve,
         Durations cniAdds,
-        int refusedPods) {
+        int refusedPods,
+        List<Double> lossShares) {
     /** All zero. */
     public static final AgentCounters ZERO = new AgentCounters(
             new Upcalls(0, 0, 0, 0, 0, 0),
@@ -39,7 +41,8 @@ public record AgentCounters(
             0,
             Sleeve.ZERO,
             Durations.NONE,
-            0);
+            0,
+            List.of());
 
     /**
      * Counters of upcalls, the packets that the kernel passes to the agent.

@@ -62,7 +62,10 @@ public record CounterCollector(
                 keyRenewals.getAsLong(),
                 sleeve.map(thread -> counters(thread.counters(), now.links())).orElse(AgentCounters.Sleeve.ZERO),
                 cniAdds,
-                refusedPods);
+                refusedPods,
+                now.links().connections().values().stream()
+                        .flatMap(each -> each.lossShare().stream())
+                        .toList());
     }
 
     private static AgentCounters.Sleeve counters(SleeveCounters sleeve, NeighbourPaths links) {

@@ -17,6 +17,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -33,7 +34,7 @@ public record StatusCollector(
         OpenProblems open,
         boolean hasSleeve) {
 
-    /** Limits the nodes listed with another IPv6 prefix: during a prefix change that may be all of them. */
+    /** Limits the nodes listed for a problem that may concern all of them. */
     private static final int MAX_LISTED = 3;
 
     public List<Problem> problems() {
@@ -62,6 +63,7 @@ public record StatusCollector(
                                         : "UDP " + neighbour.link().udpPort() + " (VXLAN)")
                                 + " from " + neighbour.peer() + " does not arrive here",
                         Optional.of(neighbour.peer().name().toString()))));
+        problems.addAll(lossyPaths(state));
         state.learning().reactiveFlows().forged().stream()
                 .filter(source -> !state.endpoints().local().containsKey(source))
                 .forEach(source -> problems.add(new Problem(
@@ -100,5 +102,20 @@ public record StatusCollector(
             }
         }
         return lines.stream().sorted().limit(MAX_LISTED).toList();
+    }
+
+    /** Lists the worst paths. A bad cable of this node affects all. */
+    private static List<Problem> lossyPaths(ForwardingState state) {
+        return state.links().connections().values().stream()
+                .filter(each -> each.lossShare().isPresent())
+                .sorted(Comparator.comparingDouble(each -> -each.lossShare().orElseThrow()))
+                .limit(MAX_LISTED)
+                .map(each -> new Problem(
+                        ProblemCode.PACKET_LOSS,
+                        "the path to " + each.peer() + " has lost about "
+                                + Math.round(100 * each.lossShare().orElseThrow())
+                                + " % of its packets in the last minutes",
+                        Optional.of(each.peer().name().toString())))
+                .toList();
     }
 }

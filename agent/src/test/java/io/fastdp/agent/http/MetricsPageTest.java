@@ -193,6 +193,7 @@ class MetricsPageTest {
                         ImmutableMap.of("not_received", 50L, "silence", 0L),
                         ImmutableMap.of("replayed", 49L, "loop", 0L)),
                 Durations.NONE.with(Duration.ofMillis(30)).with(Duration.ofMillis(31)),
-                0);
+                0,
+                List.of(0.05, 0.25));
     }
 }

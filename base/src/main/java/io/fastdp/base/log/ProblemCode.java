@@ -31,6 +31,8 @@ public enum ProblemCode {
     SLEEVE_OFF,
     /** The VXLAN or ESP packets of {@link Problem#peer} do not arrive. */
     VXLAN_NOT_RECEIVED,
+    /** The path to {@link Problem#peer} keeps losing some of its packets. */
+    PACKET_LOSS,
     /** The VXLAN devices accept frames from any host. */
     VXLAN_UNFILTERED,
     /** The local bridge emits frames with the MAC address of a remote container. */

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
@@ -8,6 +9,7 @@ import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.doctor.check.AttachedBridgeCheck;
 import io.fastdp.diagnostics.doctor.check.Checks;
 import io.fastdp.diagnostics.doctor.check.HostRulesCheck;
+import io.fastdp.diagnostics.doctor.check.LossFindings;
 import io.fastdp.diagnostics.doctor.check.PodCheck;
 import io.fastdp.diagnostics.doctor.check.TunnelRouteCheck;
 import io.fastdp.diagnostics.doctor.finding.Finding;
@@ -37,6 +39,8 @@ import io.fastdp.diagnostics.doctor.reading.TunnelPacketReader;
 import io.fastdp.diagnostics.flooding.FloodSampler;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.host.ProtocolCounters;
+import io.fastdp.diagnostics.loss.CounterWatch;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
@@ -53,6 +57,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Implements {@code fastdp doctor} for this node: reads the node's state and checks it for faults, whether or not an
@@ -61,6 +66,7 @@ import java.util.function.Consumer;
 public final class Doctor {
 
     private static final Duration MIN_SCAN = Duration.ofMillis(1500);
+    private static final String DROP_COUNTERS = "drop counters";
 
     /** The multicast frames that the bridge must count during the scan for its traffic to be sampled. */
     private static final int MIN_MULTICAST_FRAMES = 15;
@@ -121,6 +127,8 @@ public final class Doctor {
         CounterReader counters = new CounterReader();
         Map<String, Long> before = scan.read("counters", Map.of(), counters::first);
         FutureTask<Map<String, Long>> arrivals = arrivals(agentReader);
+        Optional<CounterWatch> drops = watchDrops(scan, parts.bridge());
+        Duration countingSince = scan.elapsed();
         DoctorFileReader files = new DoctorFileReader(environment.root(), environment.cni());
         Optional<Service> service = scan.read("service", Optional.empty(), () -> ServiceReader.read(files));
         DeviceReader reader = new DeviceReader(kernel, parts, agentReader.isDown());
@@ -134,7 +142,7 @@ public final class Doctor {
         HostFiles onDisk = files(scan, files, parts.dbPrefix(), holders);
         List<Finding> external = external(scan, devices, agentReader.firstReport());
         List<InetAddress> openAddresses = openAddresses(scan, agentReader.firstReport());
-        scan.extendTo(MIN_SCAN);
+        scan.extendTo(countingSince.plus(MIN_SCAN));
         // The interface of a pod that is being attached is incomplete for a moment, and for longer on a busy host, so
         // anything that looks broken is read again.
         Devices settled = devices.areSettled()
@@ -145,7 +153,7 @@ public final class Doctor {
                         () -> new DeviceReader(kernel, parts, agentReader.isDown()).read(files));
         List<PodInterfaceSnapshot> ends =
                 pods.stream().noneMatch(PodCheck::isBroken) ? pods : pods(scan, parts.bridge());
-        Map<String, Long> grown = CounterReader.increases(before, scan.read("counters", Map.of(), counters::last));
+        Map<String, Long> grown = ProtocolCounters.increases(before, scan.read("counters", Map.of(), counters::last));
         grown.putAll(scan.read("tunnel packets", Map.of(), arrivals::get));
         Host host = scan.read(
                 "settings",
@@ -154,6 +162,7 @@ public final class Doctor {
         AgentSnapshot end = agentReader.end();
         end.report().ifPresent(report -> external.addAll(Checks.advice(report, settled, ends, host)));
         external.addAll(TunnelRouteCheck.of(filter.tunnelRoutes(), end.stableConnections()));
+        drops.ifPresent(watch -> external.addAll(dropFindings(scan, watch, ends)));
         CpuLoad cpuLoad = load.end(scan.hasTimedOut());
         return new NodeReadings(
                 end,
@@ -171,6 +180,26 @@ public final class Doctor {
                 cpuLoad,
                 openAddresses,
                 scan.unseen());
+    }
+
+    private Optional<CounterWatch> watchDrops(DoctorScan scan, String bridge) {
+        if (!NetAdminCapability.isGiven()) {
+            scan.markUnknown(DROP_COUNTERS, "run as root");
+            return Optional.empty();
+        }
+        return scan.read(DROP_COUNTERS, Optional.empty(), () -> {
+            try (RouteNetlink route = RouteNetlink.open(kernel)) {
+                return Optional.of(new CounterWatch(kernel, ContainerDevice.search(route, bridge)));
+            }
+        });
+    }
+
+    private static List<Finding> dropFindings(DoctorScan scan, CounterWatch watch, List<PodInterfaceSnapshot> pods) {
+        Function<ContainerDevice, Optional<String>> names = device -> pods.stream()
+                .filter(pod -> pod.port().equals(device.port()))
+                .map(PodInterfaceSnapshot::owner)
+                .findFirst();
+        return scan.read(DROP_COUNTERS, List.of(), () -> LossFindings.of(watch.losses("this host", names)));
     }
 
     /** Starts to capture tunnel packets from other nodes in the background. */

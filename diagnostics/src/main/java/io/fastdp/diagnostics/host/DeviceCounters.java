@@ -16,7 +16,7 @@ public record DeviceCounters(String name, Direction received, Direction sent, lo
     private static final int COLUMNS = 8;
 
     /** The counters of one direction. */
-    public record Direction(long bytes, long packets, long drops) {}
+    public record Direction(long bytes, long packets, long errors, long drops) {}
 
     /** Reads the devices of the calling thread's network namespace. */
     public static List<DeviceCounters> read() throws IOException {
@@ -37,6 +37,6 @@ public record DeviceCounters(String name, Direction received, Direction sent, lo
     }
 
     private static Direction direction(long[] numbers, int first) {
-        return new Direction(numbers[first], numbers[first + 1], numbers[first + 3]);
+        return new Direction(numbers[first], numbers[first + 1], numbers[first + 2], numbers[first + 3]);
     }
 }

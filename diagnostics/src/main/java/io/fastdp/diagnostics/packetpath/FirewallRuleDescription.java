@@ -1,11 +1,18 @@
 package io.fastdp.diagnostics.packetpath;
 
+import com.google.common.collect.Lists;
 import io.fastdp.base.process.HostProgram;
+import io.fastdp.firewall.iptables.IptablesSnapshot;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.PlacedRule;
 import io.fastdp.netlink.nft.Ruleset.Chain;
 import io.fastdp.netlink.nft.Ruleset.Rule;
 import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,14 +53,54 @@ public record FirewallRuleDescription(String program, String place, String rule)
     static FirewallRuleDescription of(Chain chain, Optional<Rule> rule) {
         String place = "table " + chain.table() + ", chain " + chain.name();
         boolean ofIptables =
-                (chain.table().family() == NftFamily.IP || chain.table().family() == NftFamily.IP6)
-                        && TABLES.contains(chain.table().name())
-                        && chain.name().equals(chain.name().toUpperCase(Locale.ROOT));
+                isOfIptables(chain.table()) && chain.name().equals(chain.name().toUpperCase(Locale.ROOT));
         String program = program(chain.table().name(), chain.name()).orElse(ofIptables ? IPTABLES : NFTABLES);
         return new FirewallRuleDescription(
                 program,
                 place,
-                rule.isEmpty() ? "policy drop" : text(chain, rule.get().handle()));
+                rule.map(Rule::handle)
+                        .map(handle -> text(chain.table(), chain.name(), handle).orElse("rule with handle " + handle))
+                        .orElse("policy drop"));
+    }
+
+    /**
+     * Describes a rule of the calling thread's network namespace as the program that wrote it prints it, with its comment.
+     *
+     * @param handle 0 for the chain's policy
+     */
+    public static String lookUp(NetlinkKernel kernel, TableName table, String chain, long handle) throws IOException {
+        String place = "table " + table + ", chain " + chain + ": ";
+        if (handle == 0) {
+            return place + "policy drop";
+        }
+        List<PlacedRule> rules = new ArrayList<>();
+        try (NftNetlink nft = NftNetlink.open(kernel)) {
+            nft.eachRule(table, rule -> {
+                if (rule.chain().equals(chain)) {
+                    rules.add(rule);
+                }
+            });
+        }
+        int index = Lists.transform(rules, PlacedRule::handle).indexOf(handle);
+        if (index < 0) {
+            return place + "a rule that has since been deleted";
+        }
+        if (isOfIptables(table)) {
+            List<List<String>> listed = IptablesSnapshot.readNft(IpVersion.of(table.family() == NftFamily.IP6))
+                    .map(all -> all.rules(table.name(), chain))
+                    .orElse(List.of());
+            if (listed.size() == rules.size()) {
+                return "table " + table + ": " + IptablesSnapshot.ruleText(chain, listed.get(index));
+            }
+        }
+        String comment = rules.get(index).rule().comment();
+        return place
+                + text(table, chain, handle)
+                        .orElse("rule number " + (index + 1) + (comment.isEmpty() ? "" : " (" + comment + ")"));
+    }
+
+    private static boolean isOfIptables(TableName table) {
+        return (table.family() == NftFamily.IP || table.family() == NftFamily.IP6) && TABLES.contains(table.name());
     }
 
     static FirewallRuleDescription ofIptables(String rule) {
@@ -75,23 +122,22 @@ public record FirewallRuleDescription(String program, String place, String rule)
                 .findFirst();
     }
 
-    /** Returns the rule as {@code nft} prints it, or its handle if that program is not installed. */
-    private static String text(Chain chain, long handle) {
-        String number = "rule with handle " + handle;
+    /** Returns the rule as {@code nft} prints it, or empty if that program is not installed. */
+    private static Optional<String> text(TableName table, String chain, long handle) {
         Optional<HostProgram> nft = HostProgram.find("nft");
         if (nft.isEmpty()) {
-            return number;
+            return Optional.empty();
         }
         Pattern line = Pattern.compile("(?m)^\\s*(.*) # handle " + handle + "$");
-        TableName table = chain.table();
+
         try {
             String listing = nft.get()
-                    .run("", "-a", "list", "chain", table.family().toString(), table.name(), chain.name())
+                    .run("", "-a", "list", "chain", table.family().toString(), table.name(), chain)
                     .output();
             Matcher rule = line.matcher(listing);
-            return rule.find() ? COUNTER.matcher(rule.group(1)).replaceAll("") : number;
+            return rule.find() ? Optional.of(COUNTER.matcher(rule.group(1)).replaceAll("")) : Optional.empty();
         } catch (IOException e) {
-            return number;
+            return Optional.empty();
         }
     }
 }

@@ -19,7 +19,7 @@ public final class IptablesEvaluator {
 
     private final List<IptablesSnapshot> flavours;
 
-    IptablesEvaluator(List<IptablesSnapshot> flavours) {
+    public IptablesEvaluator(List<IptablesSnapshot> flavours) {
         this.flavours = List.copyOf(flavours);
     }
 

@@ -15,8 +15,10 @@ import java.util.function.Function;
  * The verdict of the network policies on one connection, as {@code /policy/explain} returns it. Immutable.
  *
  * @param service present if the destination is in a Service range
+ * @param dnsBlocked says that policies keep the source from the cluster's DNS server, if they do
  */
-public record PolicyExplanation(String verdict, Side egress, Side ingress, Optional<Boolean> service)
+public record PolicyExplanation(
+        String verdict, Side egress, Side ingress, Optional<Boolean> service, Optional<String> dnsBlocked)
         implements JsonRecord {
 
     /**

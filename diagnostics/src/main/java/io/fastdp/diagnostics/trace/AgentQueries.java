@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 final class AgentQueries {
     private static final int OK = 200;
 
-    private static final Policies NONE = new Policies(false, Optional.empty(), Optional.empty(), "");
+    private static final Policies NONE = new Policies(false, Optional.empty(), Optional.empty(), "", Optional.empty());
 
     private final Tracer.Agent agent;
     private final Optional<AgentReport> report;
@@ -71,6 +71,10 @@ final class AgentQueries {
         this.report = read;
         this.latest = read;
         this.trouble = why;
+    }
+
+    Optional<AgentReport> report() {
+        return report;
     }
 
     HostResourceNames parts(HostResourceNames usual) {
@@ -202,8 +206,18 @@ final class AgentQueries {
                 true,
                 here.or(() -> targetIsHere ? ingress : Optional.empty()),
                 targetIsHere ? Optional.empty() : ingress,
-                reason("egress", answer.get().egress()) + "; "
-                        + reason("ingress", answer.get().ingress()));
+                reason("egress", answer.get().egress())
+                        + (ingress.isPresent()
+                                ? ""
+                                : "; " + reason("ingress", answer.get().ingress())),
+                answer.get().dnsBlocked().map(LogMessageFormatter::singleLine));
+    }
+
+    /** Says that policies keep a pod from the cluster's DNS server, if they do. */
+    Optional<String> dnsBlocked(InetAddress pod) throws CannotTraceException {
+        return explain(pod.getHostAddress(), pod.getHostAddress(), "icmp", false)
+                .flatMap(PolicyExplanation::dnsBlocked)
+                .map(LogMessageFormatter::singleLine);
     }
 
     private static PolicyExplanation parse(String json) throws CannotTraceException {

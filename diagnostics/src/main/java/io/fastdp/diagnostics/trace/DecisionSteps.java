@@ -78,7 +78,7 @@ final class DecisionSteps {
 
     /** Network policies allow the packet. */
     static TraceStep allowed(String why) {
-        return TraceStep.decision(POLICIES, Verdict.PASSES, why).counted(Counter.POLICIES);
+        return TraceStep.decision(POLICIES, Verdict.PASSES, why);
     }
 
     /** Network policies drop the packet, on either node. */

@@ -32,6 +32,7 @@ final class NftServices {
 
     private static final String TABLE = "kube-proxy";
     private static final String SERVICES = "service-ips";
+    private static final String NODE_PORTS = "service-nodeports";
     private static final String NO_ENDPOINTS = "no-endpoint-services";
 
     private final NftNetlink nft;
@@ -43,22 +44,28 @@ final class NftServices {
     }
 
     /** Returns the backends of a service, or empty if there is no such service. */
-    static Optional<List<InetSocketAddress>> backends(NetlinkKernel kernel, TracedConnection question) {
+    static Optional<List<InetSocketAddress>> backends(
+            NetlinkKernel kernel, TracedConnection question, boolean isToNode) {
         TableName table = new TableName(NftFamily.of(question.version()), TABLE);
         try (NftNetlink nft = NftNetlink.open(kernel)) {
-            return new NftServices(nft, table).of(question);
+            return new NftServices(nft, table).of(question, isToNode);
         } catch (NetlinkException e) {
             return Optional.empty(); // this kernel has no nftables, or no such table
         }
     }
 
-    private Optional<List<InetSocketAddress>> of(TracedConnection question) throws NetlinkException {
+    private Optional<List<InetSocketAddress>> of(TracedConnection question, boolean isToNode) throws NetlinkException {
         FieldValue key = FieldValue.joined(
                 FieldValue.address(question.destination()),
                 FieldValue.u8(question.protocol()),
                 FieldValue.be16(question.port()));
         List<InetSocketAddress> backends = new ArrayList<>();
         Optional<String> service = chain(SERVICES, key);
+        if (service.isEmpty() && isToNode) {
+            service = chain(
+                    NODE_PORTS,
+                    FieldValue.joined(FieldValue.u8(question.protocol()), FieldValue.be16(question.port())));
+        }
         if (service.isPresent()) {
             follow(service.get(), nft.rules(table), new HashSet<>(), backends);
         }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -154,6 +155,23 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 .map(each -> each.found().receiver())
                 .filter(receiver -> !receiver.getAddress().equals(question.destination()))
                 .reduce((earlier, last) -> last);
+    }
+
+    boolean has(Kind kind) {
+        return observations.stream().anyMatch(each -> each.kind() == kind);
+    }
+
+    /** Returns how many copies of the probe this node can have dropped; empty if it saw none. */
+    Optional<Long> lostCopies() {
+        if (has(Kind.ANSWER) && lostReplyDevice().isEmpty()) {
+            return Optional.of(0L);
+        }
+        return observations.stream()
+                .filter(each -> each.kind() == Kind.THERE)
+                .collect(Collectors.groupingBy(Observation::place, Collectors.counting()))
+                .values()
+                .stream()
+                .max(Long::compare);
     }
 
     /** Returns whether the probe itself arrived on any device of a site. */

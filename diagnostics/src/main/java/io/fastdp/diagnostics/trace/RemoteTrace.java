@@ -25,7 +25,8 @@ record RemoteTrace(
         List<Row> rows,
         Verdict arrives,
         Verdict answered,
-        boolean arrived) {
+        boolean arrived,
+        ProbeLosses losses) {
 
     /**
      * A predicted step and what was observed there.
@@ -36,16 +37,23 @@ record RemoteTrace(
      */
     record Row(TraceStep step, boolean probeSeen, boolean replySeen, Optional<Count> count) {
         static Row of(TraceStep step, ObservedPath observed, Span span) {
+            boolean isSeen = step.place().filter(observed::isSeen).isPresent();
+            // A rule or device also counts the drops of other traffic.
+            Optional<Count> count = span.at(step, isSeen)
+                    .map(all -> all.dropped()
+                            ? new Count(
+                                    Math.min(
+                                            all.packets(), observed.lostCopies().orElse(all.packets())),
+                                    true)
+                            : all);
             return new Row(
-                    step,
-                    step.place().filter(observed::isSeen).isPresent(),
-                    step.place().filter(observed::isReplySeen).isPresent(),
-                    span.at(step));
+                    step, isSeen, step.place().filter(observed::isReplySeen).isPresent(), count);
         }
     }
 
     static RemoteTrace failed(String node, String why) {
-        return new RemoteTrace(Optional.of(why), node, "", List.of(), Verdict.UNKNOWN, Verdict.UNKNOWN, false);
+        return new RemoteTrace(
+                Optional.of(why), node, "", List.of(), Verdict.UNKNOWN, Verdict.UNKNOWN, false, ProbeLosses.NONE);
     }
 
     /** Returns whether the node sent a result. */

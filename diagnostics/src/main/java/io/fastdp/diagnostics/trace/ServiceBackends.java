@@ -38,7 +38,7 @@ record ServiceBackends(String mechanism, List<Result> rules, List<InetSocketAddr
             throws IOException {
         Optional<ServiceBackends> mapped = IpvsServices.backends(question)
                 .map(backends -> new ServiceBackends(IpvsServices.NAME, List.of(), backends))
-                .or(() -> NftServices.backends(kernel, question)
+                .or(() -> NftServices.backends(kernel, question, own.contains(question.destination()))
                         .map(backends -> new ServiceBackends(NftServices.NAME, List.of(), backends)));
         if (mapped.isPresent()) {
             return mapped;

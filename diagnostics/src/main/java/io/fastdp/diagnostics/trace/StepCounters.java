@@ -192,8 +192,10 @@ record StepCounters(
     record Span(StepCounters before, StepCounters after) {
         /**
          * Returns how many packets a step dropped, or if none, how many it passed. Returns empty if it has no counter.
+         *
+         * @param probeSeen whether the probe has passed the step's device, whose drops are then those of other traffic
          */
-        Optional<Count> at(TraceStep step) {
+        Optional<Count> at(TraceStep step, boolean probeSeen) {
             // A service may have chosen a different pod than the one that was read first.
             boolean isOther = step.place()
                     .map(CapturePoint::site)
@@ -205,7 +207,7 @@ record StepCounters(
                 return Optional.empty();
             }
             Counter counter = step.counter().get();
-            long dropped = counter.kind() == Counter.Kind.DEVICE ? difference(counter.ofDrops()) : 0;
+            long dropped = counter.kind() == Counter.Kind.DEVICE && !probeSeen ? difference(counter.ofDrops()) : 0;
             return Optional.of(
                     dropped > 0 ? new Count(dropped, true) : new Count(difference(counter), counter.drops()));
         }

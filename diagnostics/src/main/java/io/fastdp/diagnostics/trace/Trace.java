@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.trace;
 
+import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.ObservedPath.Observation;
@@ -33,7 +34,8 @@ public record Trace(
         Span span,
         Optional<RemoteTrace> remote,
         List<FixedRangeReport.Holder> fixed,
-        Optional<String> unreachableNode) {
+        Optional<String> unreachableNode,
+        ProbeLosses losses) {
 
     /** What happened to the probe. */
     public enum Outcome {
@@ -117,10 +119,40 @@ public record Trace(
     /** Returns whether the probe arrived and, unless it is UDP, a reply came back. */
     public boolean isReached() {
         return switch (outcome()) {
-            case ANSWERED, REFUSED_BY_END -> true;
-            case ARRIVED -> !context.question().expectsReply();
+            case ANSWERED -> true;
+            case REFUSED_BY_END -> discarded().isEmpty();
+            case ARRIVED -> !context.question().expectsReply() && discarded().isEmpty();
             default -> false;
         };
+    }
+
+    /** Returns why the destination's own kernel discards a probe that has arrived. */
+    Optional<Loss> discarded() {
+        return losses.atDestination().stream()
+                .findFirst()
+                .filter(any -> outcome() == Outcome.ARRIVED || outcome() == Outcome.REFUSED_BY_END);
+    }
+
+    /** Returns where the destination listens instead. Its firewall may redirect the port, so the probe must be refused too. */
+    Optional<ClosedPort> closedPort() {
+        return losses.closedPort().filter(any -> outcome() == Outcome.REFUSED_BY_END);
+    }
+
+    /** Returns the losses on the path that are not known to be the probe's. */
+    List<Loss> otherLosses() {
+        return Stream.concat(losses.atDestination().stream(), losses.elsewhere().stream())
+                .filter(loss -> !discarded().equals(Optional.of(loss)))
+                .toList();
+    }
+
+    /** Returns the likeliest of those losses, if no step explains why the probe or its reply was lost. */
+    Optional<Loss> suspectedLoss() {
+        boolean isExplained = isReached()
+                || outcome() == Outcome.LEFT
+                || discarded().isPresent()
+                || (agrees() && end().isPresent())
+                || unreachableNode.isPresent();
+        return otherLosses().stream().findFirst().filter(any -> !isExplained);
     }
 
     /** Returns the round-trip time, or zero if there was no reply. */

@@ -45,7 +45,8 @@ record TraceContext(
 
     /** Returns a copy without the remote policy verdict, for when the destination node reports that itself. */
     TraceContext withoutRemotePolicies() {
-        Policies here = new Policies(policies.known(), policies.blockedHere(), Optional.empty(), policies.summary());
+        Policies here = new Policies(
+                policies.known(), policies.blockedHere(), Optional.empty(), policies.summary(), policies.dnsBlocked());
         return new TraceContext(question, source, target, pods, host, rules, traffic, agent, here, direct);
     }
 
@@ -274,7 +275,13 @@ record TraceContext(
      * @param known whether the agent evaluates policies
      * @param blockedHere the reason, if this node drops the packet
      * @param blockedThere the reason, if the destination node drops the packet
-     * @param summary the verdict in one line
+     * @param summary why this node lets the packet pass
+     * @param dnsBlocked says that policies keep the source from the cluster's DNS server, if they do
      */
-    record Policies(boolean known, Optional<String> blockedHere, Optional<String> blockedThere, String summary) {}
+    record Policies(
+            boolean known,
+            Optional<String> blockedHere,
+            Optional<String> blockedThere,
+            String summary,
+            Optional<String> dnsBlocked) {}
 }

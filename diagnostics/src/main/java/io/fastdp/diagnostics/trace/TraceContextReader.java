@@ -12,7 +12,6 @@ import io.fastdp.diagnostics.trace.TraceContext.Host;
 import io.fastdp.diagnostics.trace.TraceContext.Source;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.Closeable;
@@ -66,8 +65,23 @@ final class TraceContextReader implements Closeable {
         return source;
     }
 
+    /** Resolves the destination of a trace. If that fails for a name, it says whether the source could have looked it up. */
+    Endpoint destination(String text, Endpoint source) throws IOException {
+        Endpoint destination;
+        try {
+            destination = ends.destination(text, source);
+        } catch (CannotTraceException e) {
+            throw agent.dnsBlocked(source.address())
+                    .filter(any -> !InetAddresses.isInetAddress(text))
+                    .map(why -> new CannotTraceException(why + "\n" + e.getMessage()))
+                    .orElse(e);
+        }
+        requireOurNetwork(source, destination);
+        return destination;
+    }
+
     /** Refuses a destination that a pod of a secondary network reaches over the primary network, such as a Service. */
-    void requireOurNetwork(Endpoint source, Endpoint destination) throws IOException {
+    private void requireOurNetwork(Endpoint source, Endpoint destination) throws IOException {
         if (source.pod().isEmpty() || !host.isSecondary()) {
             return;
         }
@@ -109,9 +123,7 @@ final class TraceContextReader implements Closeable {
                 : Optional.empty();
         Host seen = host.host(
                 agent.nodeName(), source.pod(), Optional.of(question.source()), address, question.source(), podHop);
-        Optional<MacAddress> mac = Optional.ofNullable(seen.neighbours().get(address))
-                .or(() -> seen.hop().flatMap(TraceContext.Hop::mac));
-        TraceContext.Agent agentView = agent.locate(mac, host);
+        TraceContext.Agent agentView = locate(seen, address);
         TraceContext context = new TraceContext(
                 question,
                 new Source(source.name(), source.pod(), source.pod().isPresent() ? podHop : seen.hop()),
@@ -124,6 +136,26 @@ final class TraceContextReader implements Closeable {
                 agent.policies(question, source.pod().isPresent(), target),
                 DirectRoute.OFF);
         return context.with(new DirectRouteReader(host, context).departure(agent.directRouting()));
+    }
+
+    /** Finds the node of a destination, and the path to it. */
+    TraceContext.Agent locate(Endpoint source, Endpoint destination) throws IOException {
+        return locate(
+                host.host(
+                        "",
+                        source.pod(),
+                        Optional.of(source.address()),
+                        destination.address(),
+                        source.address(),
+                        Optional.empty()),
+                destination.address());
+    }
+
+    private TraceContext.Agent locate(Host seen, InetAddress address) throws IOException {
+        return agent.locate(
+                Optional.ofNullable(seen.neighbours().get(address))
+                        .or(() -> seen.hop().flatMap(TraceContext.Hop::mac)),
+                host);
     }
 
     /** Updates the facts after a reply arrived on a device of this host but did not reach the source pod. */

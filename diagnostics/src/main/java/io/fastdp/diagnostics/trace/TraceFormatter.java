@@ -1,12 +1,16 @@
 package io.fastdp.diagnostics.trace;
 
+import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.trace.RemoteTrace.Row;
 import io.fastdp.diagnostics.trace.StepCounters.Count;
 import io.fastdp.diagnostics.trace.Trace.Outcome;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,6 +18,7 @@ import java.util.Optional;
 /** Formats the result of {@code fastdp trace} as text that fits one screen, or as JSON. Pure. */
 public final class TraceFormatter {
     private static final double MICROS = 1000;
+    private static final int MAX_REMARKED_LOSSES = 3;
     /** The line width in columns. */
     private static final int WIDTH = 100;
     /** The maximum length of a device name. */
@@ -29,6 +34,7 @@ public final class TraceFormatter {
     public String text() {
         StringBuilder text = new StringBuilder(headline()).append('\n');
         toDo().ifPresent(line -> text.append("To do: ").append(line).append('\n'));
+        remarks().forEach(line -> text.append(line).append('\n'));
         trace.fixed()
                 .forEach(pod -> text.append(
                         pod.address() + " is the fixed address of pod " + pod.name() + " on " + pod.node() + ".\n"));
@@ -99,18 +105,16 @@ public final class TraceFormatter {
                     case SOURCE -> trace.context().source().name();
                     case NODE -> trace.context().host().name();
                     case PEER -> trace.remote().map(RemoteTrace::node).orElse("");
-                    case DESTINATION ->
-                        isNamed(trace.context().target())
-                                ? trace.context().target().name()
-                                : trace.remote()
-                                        .map(RemoteTrace::name)
-                                        .orElse(trace.context().target().name());
+                    case DESTINATION -> targetName();
                 })
                 .orElse("");
     }
 
-    private static boolean isNamed(TraceContext.Target target) {
-        return !InetAddresses.isInetAddress(target.name());
+    private String targetName() {
+        String name = trace.context().target().name();
+        return InetAddresses.isInetAddress(name)
+                ? trace.remote().map(RemoteTrace::name).orElse(name)
+                : name;
     }
 
     private String connection() {
@@ -125,7 +129,43 @@ public final class TraceFormatter {
     }
 
     private String headline() {
-        String happened = switch (trace.outcome()) {
+        Optional<String> atDestination = trace.discarded()
+                .map(Loss::what)
+                .or(() -> trace.closedPort().map(port -> port.what(targetName(), trace.context())));
+        return LogMessageFormatter.singleLine(connection() + ": "
+                + atDestination.map(why -> "arrives, but " + why).orElseGet(this::happened)
+                + trace.suspectedLoss()
+                        .map(loss -> "; meanwhile, " + loss.what())
+                        .orElse("")
+                + onlyFaultIsDns().map(why -> ", but " + why).orElse(""));
+    }
+
+    /** The probe is sent to an address, whereas the application first looks the name up. */
+    private Optional<String> onlyFaultIsDns() {
+        return trace.context()
+                .policies()
+                .dnsBlocked()
+                .filter(any -> trace.isReached() && trace.outcome() != Outcome.REFUSED_BY_END);
+    }
+
+    /** Returns the findings that are not in the headline. */
+    private List<String> remarks() {
+        List<String> lines = new ArrayList<>();
+        trace.context()
+                .policies()
+                .dnsBlocked()
+                .filter(any -> onlyFaultIsDns().isEmpty())
+                .ifPresent(why -> lines.add("Also, " + why + "."));
+        trace.otherLosses().stream()
+                .skip(trace.suspectedLoss().isPresent() ? 1 : 0)
+                .limit(MAX_REMARKED_LOSSES)
+                .forEach(loss -> lines.add("Meanwhile, " + loss.what() + "."));
+        trace.losses().error().ifPresent(why -> lines.add("The kernel's drop counters are not seen: " + why));
+        return Lists.transform(lines, LogMessageFormatter::singleLine);
+    }
+
+    private String happened() {
+        return switch (trace.outcome()) {
             case ANSWERED -> "arrives, and is answered after " + millis() + " ms";
             case REFUSED_BY_END -> "arrives, but no program listens at that port";
             case ARRIVED -> trace.context().question().expectsReply() ? "arrives, but no reply comes back" : "arrives";
@@ -137,7 +177,6 @@ public final class TraceFormatter {
                                 .orElseGet(this::where);
             case LEFT -> "leaves this node; its arrival cannot be observed from here";
         };
-        return connection() + ": " + happened;
     }
 
     /** An unreachable node explains a loss, unless a rule or a device of this node was seen to stop the probe first. */
@@ -170,6 +209,15 @@ public final class TraceFormatter {
     }
 
     private Optional<String> toDo() {
+        return trace.discarded()
+                .or(trace::suspectedLoss)
+                .map(Loss::remedy)
+                .or(this::toDoOnPath)
+                .or(() -> trace.closedPort().map(port -> port.remedy(trace.context())))
+                .or(() -> onlyFaultIsDns().map(any -> "allow UDP and TCP port 53 to the DNS pods in kube-system"));
+    }
+
+    private Optional<String> toDoOnPath() {
         Outcome outcome = trace.outcome();
         Optional<TraceStep> end = trace.end();
         if (!trace.agrees() && (trace.isReached() || outcome == Outcome.LEFT)) {
@@ -191,7 +239,7 @@ public final class TraceFormatter {
         return Optional.of(
                 trace.firstUnseen().isPresent()
                         ? "look for a rule that drops it before that step: 'nft list ruleset', 'tc filter show', 'fastdp doctor'"
-                        : "check the destination: run 'fastdp doctor' there, and check its firewall");
+                        : "check the destination: run 'fastdp doctor' there, and 'fastdp drops' during real traffic");
     }
 
     private record Output(
@@ -204,7 +252,8 @@ public final class TraceFormatter {
             @JsonMember(code = true) TraceStep.Verdict foretold,
             List<Step> steps,
             List<String> sightings,
-            @JsonMember(omitEmpty = true) List<Fixed> fixed)
+            @JsonMember(omitEmpty = true) List<Fixed> fixed,
+            @JsonMember(omitEmpty = true) List<String> remarks)
             implements JsonRecord {}
 
     private record Step(
@@ -238,7 +287,8 @@ public final class TraceFormatter {
                         .toList(),
                 trace.fixed().stream()
                         .map(pod -> new Fixed(pod.address(), pod.name(), pod.node()))
-                        .toList()));
+                        .toList(),
+                remarks()));
     }
 
     private Step step(Row row) {

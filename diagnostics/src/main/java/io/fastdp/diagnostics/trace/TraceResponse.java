@@ -17,7 +17,8 @@ public record TraceResponse(
         @JsonMember(code = true) Optional<Verdict> arrives,
         @JsonMember(code = true) Optional<Verdict> answered,
         boolean arrived,
-        List<Step> steps)
+        List<Step> steps,
+        Optional<ProbeLosses> losses)
         implements JsonRecord {
     record Place(String site, boolean outgoing) implements JsonRecord {
         CapturePoint at(String device) {
@@ -58,7 +59,8 @@ public record TraceResponse(
         }
     }
 
-    static TraceResponse of(TraceContext context, PredictedPath predicted, ObservedPath observed, Span span) {
+    static TraceResponse of(
+            TraceContext context, PredictedPath predicted, ObservedPath observed, Span span, ProbeLosses losses) {
         return new TraceResponse(
                 context.target().name(),
                 Optional.of(predicted.arrives()),
@@ -66,7 +68,8 @@ public record TraceResponse(
                 observed.reached(Site.DESTINATION) || (context.target().pod().isEmpty() && observed.reached(Site.PEER)),
                 predicted.steps().stream()
                         .map(step -> Step.of(Row.of(step, observed, span)))
-                        .toList());
+                        .toList(),
+                Optional.of(losses));
     }
 
     RemoteTrace toTrace(String node) {
@@ -78,6 +81,7 @@ public record TraceResponse(
                 rows,
                 arrives.orElse(Verdict.UNKNOWN),
                 answered.orElse(Verdict.UNKNOWN),
-                arrived);
+                arrived,
+                losses.orElse(ProbeLosses.NONE));
     }
 }

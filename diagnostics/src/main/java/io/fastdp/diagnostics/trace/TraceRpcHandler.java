@@ -9,6 +9,7 @@ import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
@@ -63,7 +64,8 @@ public record TraceRpcHandler(
     @Override
     public TraceResponse handle(PeerName requester, TraceRequest request) throws IOException {
         ProbePacket probe = request.probe().toPacket();
-        MeshHop previous = previousHop(requester, request);
+        RouterReport router = agent.report().router();
+        MeshHop previous = previousHop(router, requester, request);
         InetAddress underlay = previous.address();
         ProbeMatcher matcher =
                 new ProbeMatcher(probe, previous.encrypted() ? Optional.of(underlay) : Optional.empty(), meshPort);
@@ -78,9 +80,7 @@ public record TraceRpcHandler(
             if (pod.isPresent()) {
                 watch.open(Site.DESTINATION, pod);
             }
-            Optional<Hop> back = pod.isPresent()
-                    ? HostReader.hop(pod.get(), Optional.of(probe.destination()), probe.source())
-                    : Optional.empty();
+
             Optional<String> blocked = request.blocked().filter(text -> !text.isEmpty());
             FirewallSimulator rules = FirewallSimulator.read(kernel, IpVersion.of(probe.destination()));
             Optional<Hop> uplink = host.hop(underlay);
@@ -90,19 +90,10 @@ public record TraceRpcHandler(
                     new TraceContext(
                             new TracedConnection(probe.source(), probe.destination(), probe.protocol(), probe.port()),
                             new Source(previous.nickname(), Optional.empty(), Optional.empty()),
-                            new Target(
-                                    new InetSocketAddress(probe.destination(), probe.port()),
-                                    pod.map(LocalInterface::of)
-                                            .map(ContainerDirectory.local(docker)::name)
-                                            .orElse(InetAddresses.toAddrString(probe.destination())),
-                                    "",
-                                    "",
-                                    List.of(),
-                                    pod,
-                                    back),
+                            target(probe, pod),
                             pods,
                             host.host(
-                                    "",
+                                    router.nickName(),
                                     Optional.empty(),
                                     Optional.empty(),
                                     probe.destination(),
@@ -116,22 +107,39 @@ public record TraceRpcHandler(
                                     Optional.of(path(previous, uplink)),
                                     List.of(),
                                     IsolatedSubnets.NONE),
-                            new Policies(blocked.isPresent(), blocked, Optional.empty(), ""),
+                            new Policies(blocked.isPresent(), blocked, Optional.empty(), "", Optional.empty()),
                             DirectRoute.OFF));
             return observe(host, context, watch, Duration.ofMillis(Math.min(MAX_MILLIS, request.milliseconds())));
         }
+    }
+
+    private Target target(ProbePacket probe, Optional<ContainerDevice> pod) throws IOException {
+        return new Target(
+                new InetSocketAddress(probe.destination(), probe.port()),
+                pod.map(LocalInterface::of)
+                        .map(ContainerDirectory.local(docker)::name)
+                        .orElse(InetAddresses.toAddrString(probe.destination())),
+                "",
+                "",
+                List.of(),
+                pod,
+                pod.isPresent()
+                        ? HostReader.hop(pod.get(), Optional.of(probe.destination()), probe.source())
+                        : Optional.empty());
     }
 
     private TraceResponse observe(HostReader host, TraceContext context, ProbeCapture watch, Duration timeout)
             throws IOException {
         PredictedPath predicted = PredictedPath.ofArrival(context);
         StepCounters before = StepCounters.read(host, Site.PEER, context, Optional.empty(), policyDrops.get());
+        ProbeLossReader losses = new ProbeLossReader(kernel, context);
         ObservedPath observed = watch.arrival(timeout);
         Optional<FirewallSimulator> rules = predicted.isCountedByRules()
                 ? Optional.of(FirewallSimulator.read(kernel, context.question().version()))
                 : Optional.empty();
         StepCounters after = StepCounters.read(host, Site.PEER, context, rules, policyDrops.get());
-        return TraceResponse.of(context, predicted, observed, new StepCounters.Span(before, after));
+        return TraceResponse.of(
+                context, predicted, observed, new StepCounters.Span(before, after), losses.read(context, observed));
     }
 
     /** Adds whether this node accepts the probe, if the requester says that it comes without a tunnel. */
@@ -154,12 +162,13 @@ public record TraceRpcHandler(
      * Returns the connection on which the probe arrives, from the requester or from the last relay. Only the sender knows
      * the overlay, and only this node knows the address that a NAT router gives the sender.
      */
-    private MeshHop previousHop(PeerName requester, TraceRequest request) throws IOException {
+    private static MeshHop previousHop(RouterReport router, PeerName requester, TraceRequest request)
+            throws IOException {
         String relay = request.relay().orElse("");
         // If a relay has not responded, the best guess is that the probe comes the way that replies go.
         boolean isGuess = !relay.isEmpty() && !request.relayResponded().orElse(false);
         String sender = relay.isEmpty() || isGuess ? requester.toString() : relay;
-        Optional<MeshHop> back = MeshHop.of(agent.report().router(), sender);
+        Optional<MeshHop> back = MeshHop.of(router, sender);
         return new MeshHop(
                 back.map(MeshHop::name).orElse(sender),
                 back.map(MeshHop::nickname).orElse(request.from()),

@@ -114,12 +114,12 @@ public final class Tracer {
         Stopwatch reading = Stopwatch.createStarted();
         try (TraceContextReader reader = new TraceContextReader(kernel, agent, directory, defaults)) {
             Endpoint from = reader.source(source, destination);
-            Endpoint to = reader.ends().destination(destination, from);
-            reader.requireOurNetwork(from, to);
+            Endpoint to = reader.destination(destination, from);
             TracedConnection question = new TracedConnection(from.address(), to.address(), protocol, port);
             TraceContext context = reader.read(question, from, to, Optional.empty());
             ProbePacket probe = probe(question);
             StepCounters before = reader.counters(context, false);
+            ProbeLossReader losses = new ProbeLossReader(kernel, context);
             // If the probe is predicted to be dropped, a short timeout is enough.
             Duration timeout = PredictedPath.of(context).arrives() == Verdict.STOPS ? SHORT_TIMEOUT : TIMEOUT;
             Duration readTime = REMOTE_READ_TIME.plus(reading.elapsed());
@@ -156,7 +156,9 @@ public final class Tracer {
                     ends ? Optional.empty() : remoteTrace,
                     reader.agent()
                             .fixedPods(from.address(), known.target().address().getAddress()),
-                    reader.agent().unreachableNode(known));
+                    reader.agent().unreachableNode(known),
+                    losses.read(known, observed)
+                            .plus(remoteTrace.map(RemoteTrace::losses).orElse(ProbeLosses.NONE)));
             requireServicePort(reader, trace);
             boolean isOutdated =
                     repeats > 0 && !trace.agrees() && !isSamePath(read, reader.read(question, from, to, chosen));

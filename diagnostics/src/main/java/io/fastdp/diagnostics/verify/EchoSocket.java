@@ -43,6 +43,9 @@ final class EchoSocket implements Closeable {
     private static final byte REQUEST = 0;
     private static final byte REPLY = 1;
 
+    /** One of the {@link LossProbes}, with its number in place of the target. */
+    private static final byte NUMBERED = 2;
+
     private static final int MAX_PAYLOAD = 65_507;
     private static final int SLOTS = 16;
     private static final int RECEIVE_BYTES = 1 << 20;
@@ -55,6 +58,7 @@ final class EchoSocket implements Closeable {
     private final NativeMemory probe = NativeMemory.ofNetworkOrder(MAX_PAYLOAD);
     private final DatagramQueue sendQueue = new DatagramQueue(1);
     private final Set<InetAddress> senders = new HashSet<>();
+    private final LossProbes lossProbes = new LossProbes();
     private volatile PathProber prober;
 
     private EchoSocket(UdpSocket socket, PacketPoll poll, long run) {
@@ -81,7 +85,7 @@ final class EchoSocket implements Closeable {
         return new PathProber(targets.size(), new PathProber.Sender() {
             @Override
             public void send(int target, int size) throws NetlinkException {
-                sendProbe(targets.get(target), target, size);
+                sendProbe(targets.get(target), REQUEST, target, size);
             }
 
             @Override
@@ -91,10 +95,18 @@ final class EchoSocket implements Closeable {
         });
     }
 
-    private synchronized void sendProbe(InetAddress address, int target, int size) throws NetlinkException {
+    void sendNumbered(InetAddress target, int number) throws NetlinkException {
+        sendProbe(target, NUMBERED, number, LossProbes.SIZE);
+    }
+
+    LossProbes lossProbes() {
+        return lossProbes;
+    }
+
+    private synchronized void sendProbe(InetAddress address, byte kind, int target, int size) throws NetlinkException {
         probe.bytes()
                 .putLong(RUN, run)
-                .put(KIND, REQUEST)
+                .put(KIND, kind)
                 .putShort(TARGET, (short) target)
                 .putLong(SENT_AT, System.nanoTime());
         send(probe, 0, size - headers(address), address, PORT);
@@ -134,6 +146,10 @@ final class EchoSocket implements Closeable {
         if (bytes.get(offset + KIND) == REPLY) {
             long nanos = System.nanoTime() - bytes.getLong(offset + SENT_AT);
             prober.onReply(bytes.getShort(offset + TARGET), length + headers(sender), nanos);
+            return;
+        }
+        if (bytes.get(offset + KIND) == NUMBERED) {
+            lossProbes.onProbe(sender, bytes.getShort(offset + TARGET));
             return;
         }
         if (senders.size() < MAX_SENDERS) {

@@ -27,6 +27,9 @@ public final class VerifyRpc {
     public static final RpcKind<Targets, Load> LOAD = RpcKind.ofStep(KIND, "load", Targets.class, Load.class);
     public static final RpcKind<Targets, Outside> OUTSIDE =
             RpcKind.ofStep(KIND, "outside", Targets.class, Outside.class);
+    static final RpcKind<Targets, Empty> LOSS_SEND = RpcKind.ofStep(KIND, "loss-send", Targets.class, Empty.class);
+    static final RpcKind<Targets, Arrivals> LOSS_COUNT =
+            RpcKind.ofStep(KIND, "loss-count", Targets.class, Arrivals.class);
     static final RpcKind<Round, Empty> JOIN = RpcKind.ofStep(KIND, "group-join", Round.class, Empty.class);
     static final RpcKind<Round, Sent> SEND = RpcKind.ofStep(KIND, "group-send", Round.class, Sent.class);
     static final RpcKind<Round, Counts> COUNT = RpcKind.ofStep(KIND, "group-count", Round.class, Counts.class);
@@ -126,6 +129,9 @@ public final class VerifyRpc {
 
     /** The addresses from which probes arrived. */
     public record Heard(@JsonMember(required = true) Set<String> heard) implements JsonRecord {}
+
+    /** How many numbered probes have arrived from each target, in their order. */
+    record Arrivals(@JsonMember(required = true) List<Integer> arrived) implements JsonRecord {}
 
     /** The throughput to the target, in megabits per second. */
     public record Load(long mbits) implements JsonRecord {}

@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.secondary.NodeRole;
+import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.diagnostics.multicast.GroupView;
 import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.PeerRpc;
@@ -119,6 +120,14 @@ public final class VerifyRpcHandler implements Closeable {
         rpc.register(VerifyRpc.PATHS, (from, request) -> paths(find(request.run()).endpoint, addresses(request.to())));
         rpc.register(VerifyRpc.HEARD, (from, request) -> heard(find(request.run()).endpoint));
         rpc.register(VerifyRpc.LOAD, (from, request) -> load(find(request.run()).endpoint, addresses(request.to())));
+        rpc.register(VerifyRpc.LOSS_SEND, (from, request) -> {
+            LossProbes.send(
+                    addresses(request.to()), find(request.run()).endpoint.echoSocket()::sendNumbered);
+            return new RpcKind.Empty();
+        });
+        rpc.register(
+                VerifyRpc.LOSS_COUNT,
+                (from, request) -> arrivals(find(request.run()).endpoint, addresses(request.to())));
         rpc.register(VerifyRpc.OUTSIDE, (from, request) -> outside(find(request.run()).endpoint));
         rpc.register(
                 VerifyRpc.JOIN, (from, request) -> find(request.run()).multicast.join(request));
@@ -231,6 +240,15 @@ public final class VerifyRpcHandler implements Closeable {
                 ? endpoint.ipv6Address().orElseThrow(() -> new IOException("its test endpoint has no IPv6 address"))
                 : endpoint.address().address();
         return direct.await(source, targets, List.of(peers.split(" ", MAX_TARGETS)));
+    }
+
+    private static VerifyRpc.Arrivals arrivals(ProbeEndpoint endpoint, List<InetAddress> senders)
+            throws IOException, InterruptedException {
+        List<Integer> counts = endpoint.echoSocket().lossProbes().awaitCounts(senders);
+        if (endpoint.namespace().call(ProtocolCounters::read).getOrDefault("UdpRcvbufErrors", 0L) > 0) {
+            throw new IOException("its agent was too busy to count all probes");
+        }
+        return new VerifyRpc.Arrivals(counts);
     }
 
     private static VerifyRpc.Load load(ProbeEndpoint endpoint, List<InetAddress> targets) throws IOException {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
+import io.fastdp.diagnostics.drops.DropsRpcHandler;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.diagnostics.trace.NextHopRpcHandler;
@@ -59,6 +60,19 @@ class RpcKindTest {
     void bundleAndCaptureNeedAPassword() {
         assertThat(List.of(BundleRpcHandler.KIND.access(), CaptureRpcHandler.KIND.access()))
                 .containsOnly(RpcKind.Access.WITH_PASSWORD);
+    }
+
+    @Test
+    void dropsHasAFixedFormatAndNeedsAPassword() {
+        assertFormat(
+                DropsRpcHandler.KIND,
+                "drops",
+                "{'container':'10.32.0.2','other':'10.32.0.1','protocol':6,'port':80,'milliseconds':1000}",
+                """
+                {'drops':[{'cause':'firewall_rule','place':'n','detail':'r','ports':[],'packets':3,'nodeWide':false,
+                'example':{'source':'10.32.0.1','destination':'10.32.0.2','protocol':6,'port':80},'sampled':true}],
+                'sawTraffic':true,'complete':true,'notSeen':['n']}""");
+        assertThat(DropsRpcHandler.KIND.access()).isEqualTo(RpcKind.Access.WITH_PASSWORD);
     }
 
     @Test

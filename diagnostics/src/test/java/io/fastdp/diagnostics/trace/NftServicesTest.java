@@ -14,6 +14,7 @@ class NftServicesTest {
 
     @Test
     void kernelWithoutNftablesHasNoServices() throws IOException {
-        assertThat(NftServices.backends(new FakeRouteKernel(), TO_SERVICE)).isEmpty();
+        assertThat(NftServices.backends(new FakeRouteKernel(), TO_SERVICE, false))
+                .isEmpty();
     }
 }

@@ -62,7 +62,7 @@ class PredictedPathTest {
     private Optional<Hop> first = hop("eth0", NEAR);
     private Optional<Hop> back = hop("eth0", WEB);
     private String rules = "";
-    private Policies policies = new Policies(false, Optional.empty(), Optional.empty(), "");
+    private Policies policies = new Policies(false, Optional.empty(), Optional.empty(), "", Optional.empty());
     private Optional<MatchingFlow> flow = Optional.empty();
     private Optional<Hop> outside = Optional.empty();
     private Optional<HostFault> refusal = Optional.empty();
@@ -283,7 +283,7 @@ class PredictedPathTest {
 
     @Test
     void policyEndsThePathAtTheNodeThatEnforcesIt() {
-        policies = new Policies(true, Optional.of("ingress: no rule matches"), Optional.empty(), "");
+        policies = new Policies(true, Optional.of("ingress: no rule matches"), Optional.empty(), "", Optional.empty());
 
         assertThat(end()).isEqualTo("policies ingress: no rule matches");
         assertThat(devices(predicted())).containsExactly("eth0", "vethweplweb");
@@ -339,7 +339,7 @@ class PredictedPathTest {
     @Test
     void egressPolicyEndsThePathToAnExternalAddress() {
         dialOutside();
-        policies = new Policies(true, Optional.of("egress: denied by rule 1"), Optional.empty(), "");
+        policies = new Policies(true, Optional.of("egress: denied by rule 1"), Optional.empty(), "", Optional.empty());
 
         assertThat(end()).isEqualTo("policies egress: denied by rule 1");
     }
@@ -388,7 +388,8 @@ class PredictedPathTest {
                 new StepCounters.Span(none, none),
                 Optional.empty(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                ProbeLosses.NONE);
 
         assertThat(new TraceFormatter(trace).text())
                 .contains("To do: this was predicted differently: please report it");

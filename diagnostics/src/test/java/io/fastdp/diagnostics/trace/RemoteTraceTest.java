@@ -2,6 +2,9 @@ package io.fastdp.diagnostics.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.net.InetAddresses;
+import io.fastdp.diagnostics.loss.Loss;
+import io.fastdp.diagnostics.loss.LossCause;
 import io.fastdp.diagnostics.rpc.RpcFormats;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.RemoteTrace.Row;
@@ -33,14 +36,20 @@ class RemoteTraceTest {
                                 Optional.of(new Count(1, true)))),
                 Verdict.STOPS,
                 Verdict.STOPS,
-                false);
+                false,
+                new ProbeLosses(
+                        List.of(new Loss(LossCause.LISTEN_QUEUE_FULL, "db", "", List.of(80), 3, false)),
+                        List.of(),
+                        Optional.of(new ClosedPort(List.of(InetAddresses.forString("127.0.0.1")), List.of(81))),
+                        Optional.empty()));
 
         TraceResponse sent = new TraceResponse(
                 told.name(),
                 Optional.of(told.arrives()),
                 Optional.of(told.answered()),
                 told.arrived(),
-                told.rows().stream().map(TraceResponse.Step::of).toList());
+                told.rows().stream().map(TraceResponse.Step::of).toList(),
+                Optional.of(told.losses()));
 
         assertThat(RpcFormats.transmit(TraceRpcHandler.KIND, sent).toTrace("node02"))
                 .isEqualTo(told);

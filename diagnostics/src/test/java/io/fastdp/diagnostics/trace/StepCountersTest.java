@@ -37,28 +37,30 @@ class StepCountersTest {
     void deviceCountsThePacketsThatPassed() {
         Span span = new Span(counters(5, 1, 0), counters(7, 1, 0));
 
-        assertThat(span.at(TraceStep.at(PORT, ""))).contains(new Count(2, false));
+        assertThat(span.at(TraceStep.at(PORT, ""), false)).contains(new Count(2, false));
     }
 
     @Test
-    void deviceCountsItsDrops() {
+    void deviceCountsItsDropsUnlessTheProbeHasPassedIt() {
         Span span = new Span(counters(5, 1, 0), counters(7, 4, 0));
 
-        assertThat(span.at(TraceStep.at(PORT, ""))).contains(new Count(3, true));
+        assertThat(span.at(TraceStep.at(PORT, ""), false)).contains(new Count(3, true));
+        assertThat(span.at(TraceStep.at(PORT, ""), true)).contains(new Count(2, false));
     }
 
     @Test
     void ruleCountsThePacketsThatItRefused() {
         TraceStep step = TraceStep.end("iptables", "", "").counted(Counter.rule(RULE, true));
 
-        assertThat(new Span(counters(0, 0, 2), counters(0, 0, 3)).at(step)).contains(new Count(1, true));
+        assertThat(new Span(counters(0, 0, 2), counters(0, 0, 3)).at(step, false))
+                .contains(new Count(1, true));
     }
 
     @Test
     void counterThatWasResetIsNotNegative() {
         Span span = new Span(counters(500, 0, 0), counters(3, 0, 0));
 
-        assertThat(span.at(TraceStep.at(PORT, ""))).contains(new Count(0, false));
+        assertThat(span.at(TraceStep.at(PORT, ""), false)).contains(new Count(0, false));
     }
 
     @Test
@@ -66,7 +68,7 @@ class StepCountersTest {
         CapturePoint end = new CapturePoint(Site.DESTINATION, "eth0", false);
         Span span = new Span(ofPod("vethwepldb", end, 500), ofPod("vethweplweb", end, 600));
 
-        assertThat(span.at(TraceStep.at(end, "arrives"))).isEmpty();
+        assertThat(span.at(TraceStep.at(end, "arrives"), false)).isEmpty();
     }
 
     private static StepCounters ofPod(String port, CapturePoint end, long packets) {
@@ -83,6 +85,6 @@ class StepCountersTest {
     void stepThatNothingCountsHasNoCount() {
         Span span = new Span(counters(0, 0, 0), counters(1, 0, 0));
 
-        assertThat(span.at(TraceStep.end("agent", "", ""))).isEmpty();
+        assertThat(span.at(TraceStep.end("agent", "", ""), false)).isEmpty();
     }
 }

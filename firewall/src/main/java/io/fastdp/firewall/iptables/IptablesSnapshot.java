@@ -1,5 +1,6 @@
 package io.fastdp.firewall.iptables;
 
+import com.google.common.collect.Maps;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftExpression;
@@ -24,6 +25,8 @@ public final class IptablesSnapshot {
     private static final Pattern COUNTED = Pattern.compile("(?m)^\\[(\\d{1,18}):\\d+\\] (-A .*)$");
 
     private static final Pattern DROP_POLICY = Pattern.compile("(?m)^:(\\S+) DROP \\[(\\d{1,18}):\\d+\\]$");
+
+    private static final Pattern REFUSING = Pattern.compile(" -j (DROP|REJECT( --reject-with \\S+)?)$");
 
     private final IptablesTables tables;
     private final Map<String, Long> packets = new HashMap<>();
@@ -105,5 +108,12 @@ public final class IptablesSnapshot {
      */
     public Optional<Long> packets(String text) {
         return Optional.ofNullable(packets.get(text));
+    }
+
+    /** Returns the packet counters of the rules and policies that drop or reject, by their texts. */
+    public Map<String, Long> refusals() {
+        return Map.copyOf(Maps.filterKeys(
+                packets,
+                text -> text.startsWith("-P ") || REFUSING.matcher(text).find()));
     }
 }

@@ -2,7 +2,6 @@ package io.fastdp.agent.cli.diagnostics;
 
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Longs;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.client.ResponseTimeout;
@@ -12,7 +11,6 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.device.NetAdminCapability;
@@ -34,8 +32,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code fastdp capture}: captures a pod's packets on every device that they pass on a node, in pcapng format.
@@ -170,18 +166,8 @@ public final class CaptureCommand {
 
     /** Runs the capture. On Ctrl-C, the process exits as soon as the file is complete. */
     private static Summary untilStopped(Capture capture, OutputStream out, Limits limits) throws IOException {
-        AtomicBoolean isStopped = new AtomicBoolean();
-        CountDownLatch complete = new CountDownLatch(1);
-        Thread hook = new Thread(() -> {
-            isStopped.set(true);
-            boolean unusedInTime = Uninterruptibles.awaitUninterruptibly(complete, Duration.ofSeconds(GRACE_SECONDS));
-        });
-        Runtime.getRuntime().addShutdownHook(hook);
-        try {
-            return capture.run(out, "fastdp " + ProgramVersion.text(), limits, isStopped::get);
-        } finally {
-            complete.countDown();
-            Threads.removeShutdownHook(hook);
+        try (StopSignal stop = new StopSignal(Duration.ofSeconds(GRACE_SECONDS))) {
+            return capture.run(out, "fastdp " + ProgramVersion.text(), limits, stop::isReceived);
         }
     }
 

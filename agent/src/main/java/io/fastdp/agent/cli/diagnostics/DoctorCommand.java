@@ -338,11 +338,17 @@ public final class DoctorCommand {
         StringBuilder text = new StringBuilder()
                 .append(finding.severity().name().toLowerCase(Locale.ROOT))
                 .append(": ")
-                .append(nodes(shared))
+                .append(nodes(shared)
+                        .filter(any -> !finding.isAboutPeer())
+                        .map(names -> names + ": ")
+                        .orElse(""))
                 .append(finding.what());
         finding.since().ifPresent(since -> text.append(", since ").append(time(since, now)));
         text.append(". To do: ").append(finding.toDo());
         finding.evidence().forEach(line -> text.append("\n    ").append(line));
+        nodes(shared)
+                .filter(any -> finding.isAboutPeer())
+                .ifPresent(names -> text.append("\n    noticed by ").append(names));
         if (!finding.repair().isEmpty()) {
             text.append(shared.here() ? "\n    --fix runs: " : "\n    'fastdp doctor --fix' runs there: ")
                     .append(String.join(" ", finding.repair()));
@@ -350,11 +356,11 @@ public final class DoctorCommand {
         return text.toString();
     }
 
-    /** Returns the prefix that names the affected nodes; empty if only this node is affected. */
-    private static String nodes(Shared shared) {
+    /** Names the nodes that have a finding; empty if only this one has it. */
+    private static Optional<String> nodes(Shared shared) {
         List<String> names = new ArrayList<>(shared.here() ? List.of("this node") : List.of());
         names.addAll(shared.others());
-        return shared.others().isEmpty() ? "" : names(names) + ": ";
+        return shared.others().isEmpty() ? Optional.empty() : Optional.of(names(names));
     }
 
     static String names(List<String> names) {

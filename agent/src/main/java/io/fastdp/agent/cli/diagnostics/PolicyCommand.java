@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.manifest.PolicyFile;
 import io.fastdp.agent.cli.terminal.Arguments;
@@ -13,6 +14,9 @@ import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.base.text.SpellingSuggestion;
+import io.fastdp.controller.device.NetAdminCapability;
+import io.fastdp.diagnostics.trace.ForwardedPorts;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.Verdict;
 import java.io.IOException;
@@ -81,8 +85,25 @@ public final class PolicyCommand {
         form.put("source", List.of(options.words().get(0)));
         form.put("destination", List.of(options.words().get(1)));
         form.put("port", List.of(options.words().get(2)));
-        return printVerdict(
-                agent.client().get("/policy/explain?" + AgentClient.encoded(form)), options.has(Option.JSON));
+        if (options.has(Option.THROUGH_SERVICE)) {
+            form.put("service", List.of("true"));
+        } else if (InetAddresses.isInetAddress(options.words().get(1))
+                && NetAdminCapability.isGiven()
+                && isForwarded(form)) {
+            form.put("translated", List.of("true"));
+        }
+        return printVerdict(requestExplanation(form), options.has(Option.JSON));
+    }
+
+    private boolean isForwarded(Map<String, List<String>> form) throws IOException {
+        Map<String, List<String>> asJson = new LinkedHashMap<>(form);
+        asJson.put("json", List.of("true"));
+        HttpReply reply = requestExplanation(asJson);
+        return reply.isSuccess() && ForwardedPorts.isForwarded(NetlinkKernel.host(), reply.body());
+    }
+
+    private HttpReply requestExplanation(Map<String, List<String>> form) throws IOException {
+        return agent.client().get("/policy/explain?" + AgentClient.encoded(form));
     }
 
     private int check(List<String> arguments) throws UsageException, IOException {

@@ -19,6 +19,7 @@ import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.rpc.RpcReply;
+import io.fastdp.diagnostics.verify.LossCheck;
 import io.fastdp.diagnostics.verify.MulticastCheck;
 import io.fastdp.diagnostics.verify.MulticastCheck.Node;
 import io.fastdp.diagnostics.verify.ReachabilityMatrix;
@@ -115,17 +116,8 @@ public final class VerifyCommand {
     }
 
     private int test(boolean json, Optional<InetAddress> group) throws IOException {
-        progress("creating endpoints");
-        List<RpcReply<Endpoint>> begun = successful(request(VerifyRpc.BEGIN, "", RpcClient.ALL));
-        hasBegun = true;
+        List<Node> started = createEndpoints();
         boolean lacksNodes = noteUnreachableNodes();
-        List<Node> started = begun.stream()
-                .map(reply -> new Node(reply.peer(), reply.node(), reply.answer()))
-                .toList();
-        if (started.size() > MAX_NODES) {
-            untested.add((started.size() - MAX_NODES) + " nodes: at most " + MAX_NODES + " are tested in one run");
-            started = started.subList(0, MAX_NODES);
-        }
         if (started.size() < 2) {
             untested.forEach(line -> console.err().println("not tested: " + line));
             console.failed("at least two nodes are needed for the test");
@@ -134,6 +126,9 @@ public final class VerifyCommand {
         awaitDirectRouting(started, false);
         ReachabilityMatrix table = new ReachabilityMatrix(testPairs(started, Endpoint::ipv4));
         List<String> faults = new ArrayList<>(table.faults());
+        progress("measuring loss");
+        LossCheck loss = LossCheck.measure(nodes, run, started, reaches(started, table), STEP_TIMEOUT);
+        faults.addAll(loss.faults());
         List<Node> withIpv6 = started.stream()
                 .filter(node -> !node.endpoint().ipv6().isEmpty())
                 .toList();
@@ -156,17 +151,31 @@ public final class VerifyCommand {
             outside.add(0, testTunnels(started, withIpv6, faults));
         }
         outside.addAll(0, multicast.lines());
+        outside.add(0, loss.line());
         progress("");
         if (json) {
             Optional<List<ReachabilityMatrix.Pair>> paths6 = ipv6Table.map(ReachabilityMatrix::allPairs);
             Output output = new Output(
-                    faults, table.allPairs(), paths6, throughputs, directPaths, multicast.summary(), untested);
+                    faults, table.allPairs(), paths6, throughputs, directPaths, multicast.summary(), untested, loss);
             console.out().println(JsonWriter.compact(output));
         } else {
             showVerdict(table, faults, lacksNodes);
             showDetails(table, ipv6Table, throughputs, outside);
         }
         return !faults.isEmpty() ? Console.FAILED : untested.isEmpty() ? Console.OK : INCONCLUSIVE;
+    }
+
+    private List<Node> createEndpoints() throws IOException {
+        progress("creating endpoints");
+        List<RpcReply<Endpoint>> begun = successful(request(VerifyRpc.BEGIN, "", RpcClient.ALL));
+        hasBegun = true;
+        if (begun.size() > MAX_NODES) {
+            untested.add((begun.size() - MAX_NODES) + " nodes: at most " + MAX_NODES + " are tested in one run");
+        }
+        return begun.stream()
+                .limit(MAX_NODES)
+                .map(reply -> new Node(reply.peer(), reply.node(), reply.answer()))
+                .toList();
     }
 
     /** No request reaches these nodes, so no reply names them. Returns whether there are any. */
@@ -422,7 +431,8 @@ public final class VerifyCommand {
             List<Throughput> throughput,
             @JsonMember(omitEmpty = true) List<DirectPath> direct,
             MulticastCheck.Summary multicast,
-            Set<String> notTested)
+            Set<String> notTested,
+            LossCheck loss)
             implements JsonRecord {}
 
     private void removeEndpoints() {

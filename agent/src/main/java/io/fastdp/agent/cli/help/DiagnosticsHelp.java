@@ -29,12 +29,17 @@ public final class DiagnosticsHelp {
                             temporary test endpoint on each node, for which it needs no container image. It removes the
                             endpoints afterwards, even if you press Ctrl-C.""")
                     .text("""
-                            It tests reachability, round-trip time and MTU for each pair, also over IPv6, and measures
-                            the throughput of a few pairs.""")
+                            It tests reachability, round-trip time and MTU for each pair, also over IPv6. It measures the
+                            packet loss in each direction, and the throughput of a few pairs.""")
                     .text("""
                             It also tests multicast. The endpoints join a random group, each sends a few datagrams, and
                             each must receive those of the others once. With `--multicast-snooping`, it checks that
-                            nodes without a subscriber get no copy.""")
+                            nodes without a subscriber get no copy. It uses UDP port 6798, so real subscribers on other
+                            ports see nothing. A node with `--allow-mcast=false` sends nothing, which is not a fault.""")
+                    .text("""
+                            A node that is down or cut off counts as not tested until its addresses are reclaimed. A release
+                            without the multicast test counts as not tested only with `--group`. With direct routing, the
+                            table describes the direct paths, and a further line covers the tunnels.""")
                     .text("""
                             Containers reach other networks through their node's own address in the container network.
                             Kubernetes nodes have such an address, and other hosts get one from `fastdp expose`. On
@@ -61,6 +66,21 @@ public final class DiagnosticsHelp {
                     .exit(2, "The result is inconclusive, or the command failed.")
                     .example("fastdp trace web db tcp 5432")
                     .example("fastdp trace camera 239.1.1.1"),
+            describe(Command.DROPS, "CONTAINER", "say why a container's packets are dropped")
+                    .text("""
+                            Watches the real traffic of a container, and prints a line for each cause of dropped packets,
+                            with a count and a remedy. It sends nothing, so reproduce the problem while it runs. Run it as
+                            root on the container's node. Ctrl-C ends it early.""")
+                    .text("Lines that start with `not seen:` name what the command could not watch.")
+                    .argument("CONTAINER", ContainerHelp.CONTAINER + " An IP address works too.")
+                    .argument("OTHER-END", """
+                            Watch only the packets to and from this container or address. If the nodes have a password, also
+                            watch that container and its node.""")
+                    .argument("tcp|udp PORT", "Watch only the packets with this protocol and port.")
+                    .exit(0, "Traffic was seen, but no drop.")
+                    .exit(1, "Packets were dropped.")
+                    .exit(2, "There was no traffic, a part of the path could not be watched, or the command failed.")
+                    .example("fastdp drops web db --time 30s"),
             describe(Command.CAPTURE, "CONTAINER", "record a container's packets for Wireshark")
                     .text("""
                             Records the packets of a container at each network device that they pass on its node. The

@@ -17,6 +17,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param policies JSON trees with the name, namespace and spec of each policy
  * @param skipped the kind and name of every other object in the file
- * @param warnings the parts of the file that kubectl drops silently, each with its line
+ * @param warnings the parts of the file that silently have no effect, each with its line
  */
 public record PolicyFile(List<Map<String, Object>> policies, List<String> skipped, List<String> warnings) {
     private static final String STANDARD_INPUT = "-";
@@ -34,6 +37,8 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
     private static final int MAX_DEPTH = 100;
     /** The limit on values in all policies, after YAML aliases are expanded. */
     private static final int MAX_VALUES = 1_000_000;
+
+    private static final Pattern ODD_SPACE = Pattern.compile("(?m)^[^#\\n\\r]*?([\\p{Zs}\\x{200B}&&[^ ]])");
 
     private static final String KIND = "NetworkPolicy";
     private static final String VERSION = "networking.k8s.io/v1";
@@ -57,19 +62,35 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             throw new IOException("cannot read " + shown + ": " + IoReason.of(e), e);
         }
         List<String> warnings = new ArrayList<>();
-        PolicyCollector collector = new PolicyCollector(namespace);
+        Consumer<String> warn = warning -> warnings.add(shown + ":" + warning);
+        Optional<String> oddSpace = oddSpace(text);
+        oddSpace.ifPresent(warn);
+        PolicyCollector collector = new PolicyCollector(namespace, warn);
         try {
-            for (Document document : ManifestParser.read(text, warning -> warnings.add(shown + ":" + warning))) {
+            for (Document document : ManifestParser.read(text, warn)) {
                 collector.object(document.value(), document.line(), "", "", 0);
             }
         } catch (IOException e) {
             boolean isTemplate = text.contains("{{");
             throw new IOException(
                     shown + ":" + e.getMessage()
+                            + oddSpace.map(line -> ". Line " + line).orElse("")
                             + (isTemplate ? ". For a Helm template, pass the output of 'helm template'" : ""),
                     e);
         }
         return new PolicyFile(collector.policies, collector.skipped, warnings);
+    }
+
+    /** Finds the first character outside comments that looks like a space, but is text to YAML. Web pages have such. */
+    private static Optional<String> oddSpace(String text) {
+        Matcher found = ODD_SPACE.matcher(text);
+        return found.find()
+                ? Optional.of(
+                        "%d: there is a no-break or invisible space (U+%04X), which YAML takes for text: replace it with a plain space"
+                                .formatted(
+                                        text.substring(0, found.end()).lines().count(),
+                                        (int) found.group(1).charAt(0)))
+                : Optional.empty();
     }
 
     private static String text(String file) throws IOException {
@@ -94,9 +115,11 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
         private final String namespace;
         private final List<Map<String, Object>> policies = new ArrayList<>();
         private final List<String> skipped = new ArrayList<>();
+        private final Consumer<String> warnings;
         private int values;
 
-        PolicyCollector(String namespace) {
+        PolicyCollector(String namespace, Consumer<String> warnings) {
+            this.warnings = warnings;
             this.namespace = namespace;
         }
 
@@ -128,7 +151,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             }
             if (!own.matches("(?i)network.?polic(y|ies)|netpol")
                     || CUSTOM_VERSION.matcher(version).matches()) {
-                skipped.add(((own.equals(KIND) ? own + " of " + version : own) + " " + name).strip());
+                skip(own, version, name, line);
                 return;
             }
             if (!own.equals(KIND) || !version.equals(VERSION)) {
@@ -139,6 +162,14 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
                 throw new IOException(line + ": the " + KIND + " that begins here has no metadata.name");
             }
             policies.add(policy(object, name, text(metadata, "namespace", namespace, line), line));
+        }
+
+        private void skip(String kind, String version, String name, int line) {
+            skipped.add(((kind.contains("Polic") ? kind + " of " + version : kind) + " " + name).strip());
+            if (kind.endsWith("AdminNetworkPolicy")) {
+                warnings.accept(line + ": fastdp does not enforce the " + kind + " " + name + ": rewrite it as a "
+                        + ClusterPolicy.KIND);
+            }
         }
 
         private static String text(Map<?, ?> metadata, String field, String otherwise, int line) throws IOException {
@@ -222,6 +253,11 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             }
             if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
                 return Json.decimal(number.doubleValue());
+            }
+            if (field.equals("destinationNamedPort") && value.toString().matches("\\d+")) {
+                warnings.accept(line + ": " + field + " \"" + value
+                        + "\" is taken for a name, and matches no port: write tcp: {destinationPort: {number: " + value
+                        + "}}");
             }
             return value instanceof Boolean ? value : value.toString();
         }

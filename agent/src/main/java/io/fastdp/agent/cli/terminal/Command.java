@@ -74,6 +74,9 @@ public enum Command {
             form("SOURCE DESTINATION [tcp|udp PORT]", Option.JSON),
             form("SOURCE GROUP [udp PORT]", Option.JSON),
             unlisted(Option.STOPPED_BRIDGE, Option.STOPPED_DATAPATH)),
+    DROPS(
+            form("CONTAINER [OTHER-END] [tcp|udp PORT]", Option.DROPS_TIME, Option.JSON),
+            unlisted(Option.STOPPED_BRIDGE, Option.STOPPED_DATAPATH)),
     CAPTURE(
             form(
                     "CONTAINER [OTHER-END] [tcp|udp PORT]",
@@ -98,7 +101,7 @@ public enum Command {
             form("monitor DATAPATH")),
     POLICY(
             form("", Option.ALL_PODS, Option.JSON),
-            form("explain SOURCE DESTINATION PORT", Option.JSON),
+            form("explain SOURCE DESTINATION PORT", Option.THROUGH_SERVICE, Option.JSON),
             form("check FILE [% NAMESPACE]", Option.NAMESPACE, Option.JSON)),
     SETUP_CNI("", Option.PLUGIN_DIR, Option.CONF_DIR, Option.CNI_VERSION, Option.CNI_ROOT),
     KUBE_INIT(""),

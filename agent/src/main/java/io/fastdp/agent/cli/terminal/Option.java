@@ -69,6 +69,7 @@ public enum Option {
     GROUP("--group GROUP", """
             Test this IPv4 or IPv6 multicast group instead of a random one. While the test runs, every node receives
             the group's traffic."""),
+    DROPS_TIME("--time TIME", "10s", "Watch for this time, at most one hour."),
     CAPTURE_FILE("-w FILE", """
             The file to write, or `-` for standard output. Default: a new file in the current directory."""),
     TIME("--time TIME", "60s", "Stop after this time."),
@@ -96,6 +97,8 @@ public enum Option {
 
     // Kubernetes and CNI
     ALL_PODS("--all", "Also list the pods that no policy isolates."),
+    THROUGH_SERVICE("--service", """
+            Judge a connection that reaches DESTINATION through a Service. This matters if a pod connects to itself."""),
     NAMESPACE("-n, --namespace NAMESPACE", "default", "The namespace for policies in FILE that do not specify one."),
     PLUGIN_DIR("--plugin-dir DIRECTORY", "/opt/cni/bin", "Where to install the plugin."),
     CONF_DIR("--conf-dir DIRECTORY", "/" + CniNetworks.DIRECTORY, "Where to write the configuration."),

@@ -240,4 +240,38 @@ class PolicyFileTest {
             return "refused: " + e.getMessage();
         }
     }
+
+    @Test
+    void numberInPlaceOfAPortNameGetsAWarning() throws IOException {
+        String text = CLUSTER_POLICY
+                .replace("nodes: {}", "namespaces: {}")
+                .replaceFirst("\\{tcp.*}", "{destinationNamedPort: \"5432\"}");
+
+        assertThat(read(text).warnings()).singleElement().asString().contains("\"5432\" is taken for a name");
+    }
+
+    @Test
+    void quotedPortOfANetworkPolicyIsAProblem() throws IOException {
+        assertThat(PolicyReader.read(read(POLICY.replace("5432", "\"5432\""))
+                                .policies()
+                                .get(0))
+                        .problems()
+                        .toString())
+                .contains("write a number without quotes");
+    }
+
+    @Test
+    void olderClusterPolicyIsSkippedWithItsVersionAndAWarning() throws IOException {
+        PolicyFile file = read(CLUSTER_POLICY.replace("Cluster", "Admin").replace("v1alpha2", "v1alpha1"));
+
+        assertThat(file.skipped()).containsExactly("AdminNetworkPolicy of policy.networking.k8s.io/v1alpha1 nodes");
+        assertThat(file.warnings()).singleElement().asString().contains("does not enforce");
+    }
+
+    @Test
+    void noBreakSpaceIsNamedUnlessItIsInAComment() throws IOException {
+        assertThatThrownBy(() -> read(POLICY.replace("  name", "\u00a0\u00a0name")))
+                .hasMessageContaining("Line 4: there is a no-break or invisible space (U+00A0)");
+        assertThat(read("#\u00a0a comment\n" + POLICY).warnings()).isEmpty();
+    }
 }

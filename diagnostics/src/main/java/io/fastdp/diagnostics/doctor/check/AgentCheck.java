@@ -37,6 +37,8 @@ final class AgentCheck implements Check {
             Set.of(ProblemCode.SERVICE_ADDRESS_IN_USE, ProblemCode.SERVICE_RANGE_COVERS_PODS);
 
     private static final Map<ProblemCode, String> WARNING_ADVICE = Map.of(
+            ProblemCode.PACKET_LOSS,
+            "measure the loss with `fastdp verify`; look for a bad cable or an overloaded link, for example with `ethtool -S`",
             ProblemCode.BRIDGED_PACKETS_DROPPED,
             "unless that is intended, accept the bridge's packets there; see docs/reference/node.md#rules-of-a-secondary-network",
             ProblemCode.ADDRESS_CLAIM_REFUSED,

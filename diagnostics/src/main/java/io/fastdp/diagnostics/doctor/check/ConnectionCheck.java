@@ -47,7 +47,8 @@ final class ConnectionCheck implements Check {
                             .flatMap(text -> fallback(connection, readings))
                             .ifPresent(findings::add);
                 case PENDING -> findings.add(pending(connection, port(readings)));
-                case FAILED, RETRYING -> failed(connection).ifPresent(findings::add);
+                case FAILED, RETRYING ->
+                    failed(connection, lostName(connection, readings)).ifPresent(findings::add);
                 case CONNECTING -> {} // the first attempt is not over
             }
         }
@@ -177,8 +178,20 @@ final class ConnectionCheck implements Check {
                         .anyMatch(connection::failedWith);
     }
 
-    private static Optional<Finding> failed(ConnectionReport connection) {
+    /** Returns the nickname of the node that was last at this address, if it has left the mesh. */
+    private static Optional<String> lostName(ConnectionReport connection, NodeReadings readings) {
+        return readings.agent()
+                .report()
+                .flatMap(report -> report.router().lostPeers().stream()
+                        .filter(peer -> peer.host().equals(connection.host()))
+                        .flatMap(peer ->
+                                Stream.ofNullable(report.unreachableNodes().get(peer.name())))
+                        .findFirst());
+    }
+
+    private static Optional<Finding> failed(ConnectionReport connection, Optional<String> lostName) {
         String node = "the node at " + connection.address();
+        String named = lostName.map(name -> name + ": ").orElse("");
         if (connection.cause().isPresent()) {
             return connection
                     .cause()
@@ -216,17 +229,17 @@ final class ConnectionCheck implements Check {
             case DIAL_TIMEOUT, TIMEOUT ->
                 critical(
                         connection,
-                        node + " does not respond: it is down, or its TCP port is blocked",
+                        named + node + " does not respond: it is down, or its TCP port is blocked",
                         "check that the host is up, then allow its TCP port in the firewalls between the nodes");
             case DIAL_REFUSED ->
                 critical(
                         connection,
-                        node + " refuses connections: no agent is running there, or a firewall rejects them",
+                        named + node + " refuses connections: no agent is running there, or a firewall rejects them",
                         "run `fastdp doctor` there");
             case NAME_UNRESOLVED, DIAL_ERROR, CONNECTION_LIMIT, OTHER ->
                 critical(
                         connection,
-                        "no connection to " + node + ": " + connection.info(),
+                        named + "no connection to " + node + ": " + connection.info(),
                         "run `fastdp doctor` there, too");
         };
     }

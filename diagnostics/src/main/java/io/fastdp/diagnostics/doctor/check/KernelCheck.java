@@ -176,7 +176,7 @@ final class KernelCheck implements Check {
                         || entry.getKey().equals("received " + isolated))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
-        long dropped = Math.max(0, host.increaseOf("TcpExt IPReversePathFilter") - own);
+        long dropped = Math.max(0, host.increaseOf("TcpExtIPReversePathFilter") - own);
         List<String> strict = host.settings().entrySet().stream()
                 .filter(entry -> entry.getKey().endsWith("/rp_filter")
                         && entry.getValue().equals("1"))

@@ -47,7 +47,7 @@ final class UnreachableRangeOwners {
                                         + ") is unreachable and owns " + owner.getValue()
                                         + " addresses, which cannot be allocated",
                                 advice(owner.getKey(), lastHosts, unanswered))
-                        .about(owner.getKey()))
+                        .aboutPeer(owner.getKey()))
                 .toList();
     }
 

@@ -4,8 +4,8 @@ import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.report.Advice;
+import io.fastdp.mesh.peer.ConnectionFailure;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -42,7 +42,7 @@ public record Finding(
         ERROR,
         /** Traffic flows but is slower, or something is about to fail. */
         WARNING,
-        /** Not a fault: an optional setting is missing. Only an {@link ExternalCheck} reports this. */
+        /** Not a fault, but advice, for example about an optional setting. */
         NOTE
     }
 
@@ -93,8 +93,20 @@ public record Finding(
         return new Finding(severity, what, since, advice, evidence, Arrays.asList(command), identity);
     }
 
+    /** Whether it says that another node is unreachable, so that the node which found it is only a witness. */
+    public boolean isAboutPeer() {
+        return identity.filter(key -> key.code() == ProblemCode.IPAM_OWNER_UNREACHABLE
+                        || (key.code() instanceof ConnectionFailure failure
+                                && (failure.isDialFailure() || failure == ConnectionFailure.TIMEOUT)))
+                .isPresent();
+    }
+
+    public Finding aboutPeer(String peer) {
+        return identifiedBy(new Problem.Key(ProblemCode.IPAM_OWNER_UNREACHABLE, peer));
+    }
+
     public Plain withoutMarkup() {
-        return new Plain(severity, what, since, toDo(), evidence, repair);
+        return new Plain(severity, what, since, toDo(), evidence, repair, isAboutPeer());
     }
 
     /** A finding as other nodes and programs get it, with its advice as plain text. */
@@ -104,13 +116,15 @@ public record Finding(
             Optional<Instant> since,
             String toDo,
             List<String> evidence,
-            List<String> repair)
+            List<String> repair,
+            @JsonMember(omitEmpty = true) boolean aboutPeer)
             implements JsonRecord {
         /** Accepts what another node sent, truncating long values. Returns empty if it names no fault. */
         public Optional<Finding> toFinding() {
             return what.isBlank()
                     ? Optional.empty()
-                    : Optional.of(new Finding(severity, what, since, toDo, limited(evidence), limited(repair)));
+                    : Optional.of(new Finding(severity, what, since, toDo, limited(evidence), limited(repair)))
+                            .map(read -> aboutPeer ? read.aboutPeer(what) : read);
         }
     }
 

@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.doctor.reading;
 
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.bridge.HostResourceNames;
+import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.ReportReader;
@@ -144,7 +145,7 @@ public final class AgentReader {
         AgentReport latest = second.or(() -> earlier).orElseThrow();
         List<Problem> problems =
                 scan.read("agent's problems", latest.problems().orElse(List.of()), () -> agent.problems(latest));
-        Map<Counter, Long> grown = CounterReader.increases(counters, metrics());
+        Map<Counter, Long> grown = ProtocolCounters.increases(counters, metrics());
         // Without a second report, no state is known to be persistent.
         return new AgentSnapshot(
                 state,

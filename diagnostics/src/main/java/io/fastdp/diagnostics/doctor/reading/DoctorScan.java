@@ -83,7 +83,7 @@ public final class DoctorScan {
 
     /** Sleeps until the scan has lasted this long, so that counters have time to increase. */
     public void extendTo(Duration atLeast) {
-        long left = atLeast.toNanos() - elapsedNanos();
+        long left = Math.min(atLeast.toNanos(), timeout.scan().toNanos()) - elapsedNanos();
         if (left <= 0) {
             return;
         }
@@ -93,6 +93,10 @@ public final class DoctorScan {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    public Duration elapsed() {
+        return Duration.ofNanos(elapsedNanos());
     }
 
     private long elapsedNanos() {

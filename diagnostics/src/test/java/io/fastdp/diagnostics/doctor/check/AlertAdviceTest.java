@@ -58,6 +58,7 @@ class AlertAdviceTest {
                     reported("'NATTraversal':{'Summary':'off','Error':'no WireGuard','Port':6785,'Waiting':[]}")),
             Map.entry("FastdpAddressClaimRefused", problem("address_claim_refused")),
             Map.entry("FastdpFixedRangeMismatch", problem("fixed_range_mismatch")),
+            Map.entry("FastdpPacketLoss", problem("packet_loss")),
             Map.entry("FastdpTaskFailing", problem("task_failed")),
             Map.entry("FastdpPodsRefused", problem("pods_refused")),
             Map.entry("FastdpOverloaded", node -> node.agentGrown.put(StatusSource.Counter.UPCALLS_LOST, 9L)),

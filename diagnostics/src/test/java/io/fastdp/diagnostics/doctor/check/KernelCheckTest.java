@@ -53,7 +53,7 @@ class KernelCheckTest {
 
     @Test
     void rpFilterIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.grown.put("TcpExt IPReversePathFilter", 9L)))
+        assertThat(SimulatedReadings.firstAfter(node -> node.grown.put("TcpExtIPReversePathFilter", 9L)))
                 .contains("rp_filter drops packets");
     }
 

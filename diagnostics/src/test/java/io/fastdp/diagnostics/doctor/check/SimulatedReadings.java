@@ -105,7 +105,7 @@ public final class SimulatedReadings {
             "netfilter/nf_conntrack_max", "262144",
             "ipv4/neigh/default/gc_thresh3", "1024",
             "ipv4/conf/all/rp_filter", "1"));
-    Map<String, Long> grown = new HashMap<>(Map.of("TcpExt IPReversePathFilter", 4L, "received vethwe-pcap", 5L));
+    Map<String, Long> grown = new HashMap<>(Map.of("TcpExtIPReversePathFilter", 4L, "received vethwe-pcap", 5L));
     int neighbours = 40;
     HostFiles files = new HostFiles(
             "/weavedb/weave",

@@ -34,7 +34,8 @@ public record NeighbourConnection(
         Optional<ConnectionEncryption> encryption,
         Optional<FallbackReason> excluded,
         SleeveState sleeve,
-        boolean idle) {
+        boolean idle,
+        HeartbeatLoss loss) {
 
     /**
      * What was known when the connection began.
@@ -107,7 +108,8 @@ public record NeighbourConnection(
                 Optional.empty(),
                 Optional.empty(),
                 SleeveState.ABSENT,
-                false);
+                false,
+                HeartbeatLoss.UNKNOWN);
     }
 
     public long connection() {
@@ -146,7 +148,7 @@ public record NeighbourConnection(
     private NeighbourConnection with(boolean runsFastdp, Transit transit, TcpPorts ports) {
         Handshake next = new Handshake(
                 connection(), connectionUid(), peer(), runsFastdp, shortId(), handshake.home(), transit, ports);
-        return new NeighbourConnection(next, link, heartbeats, size, encryption, excluded, sleeve, idle);
+        return new NeighbourConnection(next, link, heartbeats, size, encryption, excluded, sleeve, idle, loss);
     }
 
     public boolean isInWireGuard() {
@@ -173,24 +175,33 @@ public record NeighbourConnection(
     }
 
     private NeighbourConnection with(Optional<ConnectionEncryption> by, Optional<FallbackReason> reason) {
-        return new NeighbourConnection(handshake, link, heartbeats, size, by, reason, sleeve, idle);
+        return new NeighbourConnection(handshake, link, heartbeats, size, by, reason, sleeve, idle, loss);
     }
 
     /** Replaces the state of sleeve. */
     public NeighbourConnection with(SleeveState next) {
-        return new NeighbourConnection(handshake, link, heartbeats, size, encryption, excluded, next, idle);
+        return new NeighbourConnection(handshake, link, heartbeats, size, encryption, excluded, next, idle, loss);
     }
 
     private NeighbourConnection with(HeartbeatState next) {
-        return new NeighbourConnection(handshake, link, next, size, encryption, excluded, sleeve, idle);
+        return new NeighbourConnection(handshake, link, next, size, encryption, excluded, sleeve, idle, loss);
     }
 
     private NeighbourConnection with(PathMtuDiscovery next) {
-        return new NeighbourConnection(handshake, link, heartbeats, next, encryption, excluded, sleeve, idle);
+        return new NeighbourConnection(handshake, link, heartbeats, next, encryption, excluded, sleeve, idle, loss);
+    }
+
+    private NeighbourConnection with(HeartbeatLoss next) {
+        return new NeighbourConnection(handshake, link, heartbeats, size, encryption, excluded, sleeve, idle, next);
+    }
+
+    /** The share of its packets that the VXLAN path loses, if it is in use and keeps losing some. */
+    public Optional<Double> lossShare() {
+        return loss.share().filter(any -> carrier() == Carrier.FASTDP);
     }
 
     public NeighbourConnection idle(boolean next) {
-        return new NeighbourConnection(handshake, link, heartbeats, size, encryption, excluded, sleeve, next);
+        return new NeighbourConnection(handshake, link, heartbeats, size, encryption, excluded, sleeve, next, loss);
     }
 
     /** Whether the other end has received our heartbeats on the fast datapath. */
@@ -285,7 +296,10 @@ public record NeighbourConnection(
         if (!requestsReport) {
             return sent;
         }
-        return sent.with(heartbeats.answered() ? size.sending(heartbeats, now) : size.requested());
+        NeighbourConnection asking =
+                sent.with(heartbeats.answered() ? size.sending(heartbeats, now) : size.requested());
+        return asking.with(
+                loss.sent(asking.heartbeatSizes().size(), carrier() == Carrier.FASTDP && !asking.size.doubtsSize()));
     }
 
     /** The sizes of the heartbeats to send, without Ethernet header, or {@link PathMtuDiscovery#WEAVE_NET_SIZE}. */
@@ -321,7 +335,8 @@ public record NeighbourConnection(
     public NeighbourConnection heartbeatHeard(InetAddress from, Duration now) {
         VxlanPath to =
                 from.equals(link.remote()) ? link : new VxlanPath(link.peer(), link.local(), from, link.udpPort());
-        return new NeighbourConnection(handshake, to, heartbeats.hear(now), size, encryption, excluded, sleeve, idle);
+        return new NeighbourConnection(
+                handshake, to, heartbeats.hear(now), size, encryption, excluded, sleeve, idle, loss);
     }
 
     public NeighbourConnection acknowledged(Duration now) {
@@ -345,7 +360,9 @@ public record NeighbourConnection(
         boolean slowed = idle && beats.areVerified() && known.isSettled();
         // Idle paths are due on whole seconds, so that one wake-up serves many of them, at both ends.
         return with(slowed ? beats.due(now.plus(HeartbeatState.SLOW).truncatedTo(ChronoUnit.SECONDS)) : beats)
-                .with(known);
+                .with(known)
+                .with(loss.reported(
+                        count, known.isSettled() && known.outstanding().count() == 0, now));
     }
 
     /** The kernel has sent frames on the path again, so that a fault must be noticed soon. */

@@ -250,6 +250,11 @@ public record PathMtuDiscovery(
                 lossyNow);
     }
 
+    /** Whether the current heartbeats may be lost because of their size. */
+    boolean doubtsSize() {
+        return survey.isFor(Purpose.LARGER) || !survey.earlier().isEmpty();
+    }
+
     /** Whether the next report may count no heartbeat although none was lost. */
     boolean expectsEmptyReport() {
         return survey.heard() > 0 || outstanding.covered() > 0;

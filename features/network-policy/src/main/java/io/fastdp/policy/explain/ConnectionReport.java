@@ -40,7 +40,8 @@ final class ConnectionReport {
             Decision egress,
             Decision ingress,
             List<String> notes,
-            Optional<Boolean> service)
+            Optional<Boolean> service,
+            Optional<String> dnsBlocked)
             implements JsonRecord {}
 
     private record End(InetAddress address, Optional<NamespacedName> pod, Optional<String> node)
@@ -81,6 +82,7 @@ final class ConnectionReport {
             String source,
             String destination,
             String port,
+            DestinationNat nat,
             PolicyEvaluator evaluator,
             PolicyStatus status,
             Predicate<InetAddress> isServiceAddress) {
@@ -91,9 +93,13 @@ final class ConnectionReport {
                 from,
                 ConnectionEndpoint.findDestination(destination, from, evaluator),
                 PortArgument.parse(port));
-        return report.isOutside(report.destination) && isServiceAddress.test(report.flow.destination())
-                ? report.ofService()
-                : report.answer();
+        if (report.isOutside(report.destination) && isServiceAddress.test(report.flow.destination())) {
+            return report.ofService(" is the address of a Service, and policies see the pod behind it");
+        }
+        return nat == DestinationNat.PENDING
+                        && report.destination.pod().filter(Pod::active).isEmpty()
+                ? report.ofService(" forwards " + report.port.shown() + " to a pod, and policies see that pod")
+                : report.answer(nat == DestinationNat.DONE);
     }
 
     /** The first pair of addresses of one family. */
@@ -108,8 +114,8 @@ final class ConnectionReport {
         throw new InvalidQueryException(source.name() + " and " + destination.name() + " have no IP family in common");
     }
 
-    private PolicyReport answer() {
-        ConnectionVerdict found = exemptSamePod(evaluator.explain(flow));
+    private PolicyReport answer(boolean throughService) {
+        ConnectionVerdict found = throughService ? evaluator.explain(flow) : exemptSamePod(evaluator.explain(flow));
         Verdict verdict = verdict(found);
         String connection = ConnectionEndpoint.shown(
                         source.pod().map(pod -> pod.name().toString()), flow.source()) + " to "
@@ -123,13 +129,18 @@ final class ConnectionReport {
                                 : verdict + ": " + connection);
         Decision egress = side(found.egress(), source, page);
         Decision ingress = side(found.ingress(), destination, page);
+        Optional<String> dnsBlocked = source.pod()
+                .filter(pod -> status.obstacle().isEmpty() || isElsewhere(source))
+                .flatMap(pod -> DnsAccess.blocked(pod, flow.source(), evaluator));
+        dnsBlocked.ifPresent(why -> notes.add(why + "."));
         note(found);
         notes.forEach(page::line);
         End from = end(source, flow.source());
         End to = end(destination, flow.destination());
         return new PolicyReport(
                 page.toString(),
-                new Explanation(verdict, from, to, port.toString(), egress, ingress, notes, Optional.empty()));
+                new Explanation(
+                        verdict, from, to, port.toString(), egress, ingress, notes, Optional.empty(), dnsBlocked));
     }
 
     /** The evaluator takes a pod's connection to itself for one through a Service, because no other kind passes the node. */
@@ -149,8 +160,8 @@ final class ConnectionReport {
     }
 
     /** The agent does not watch Services, so it does not know the pod that the policies will see. */
-    private PolicyReport ofService() {
-        String reason = destination.name() + " is the address of a Service, and policies see the pod behind it";
+    private PolicyReport ofService(String translation) {
+        String reason = destination.name() + translation;
         String advice =
                 "Give that pod and its target port, or run 'kubectl fastdp policy explain SOURCE svc/NAME PORT'.";
         Decision open = new Decision(Verdict.UNKNOWN, reason, List.of(), Optional.empty(), List.of(), List.of());
@@ -167,7 +178,8 @@ final class ConnectionReport {
                         open,
                         open,
                         List.of(advice),
-                        Optional.of(true)));
+                        Optional.of(true),
+                        Optional.empty()));
     }
 
     private Verdict verdict(ConnectionVerdict found) {
@@ -183,8 +195,9 @@ final class ConnectionReport {
         return end.pod().filter(pod -> !pod.node().equals(evaluator.node())).isPresent();
     }
 
-    private static End end(ConnectionEndpoint end, InetAddress address) {
-        return new End(address, end.pod().map(Pod::name), end.pod().map(Pod::node));
+    private End end(ConnectionEndpoint end, InetAddress address) {
+        return new End(
+                address, end.pod().map(Pod::name), end.pod().map(Pod::node).or(() -> evaluator.nodeAt(address)));
     }
 
     /** Explains one end of the connection: appends text to the page, and returns the JSON fields. */

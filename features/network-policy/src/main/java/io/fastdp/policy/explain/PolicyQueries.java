@@ -59,9 +59,10 @@ public final class PolicyQueries {
      * @param destination the same, or a domain name
      * @param port {@code 80}, {@code 80/udp}, {@code udp/80}, the destination's name for it, or {@code icmp}
      */
-    public CompletionStage<PolicyReport> connection(String source, String destination, String port) {
-        return ask(evaluator ->
-                ConnectionReport.answer(source, destination, port, evaluator, policies.status(), isServiceAddress));
+    public CompletionStage<PolicyReport> connection(
+            String source, String destination, String port, DestinationNat nat) {
+        return ask(evaluator -> ConnectionReport.answer(
+                source, destination, port, nat, evaluator, policies.status(), isServiceAddress));
     }
 
     /**

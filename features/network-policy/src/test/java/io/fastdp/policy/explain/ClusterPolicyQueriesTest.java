@@ -22,7 +22,7 @@ class ClusterPolicyQueriesTest {
     }
 
     private PolicyReport explain(String source, String destination, String port) {
-        return queries.connection(source, destination, port)
+        return queries.connection(source, destination, port, DestinationNat.NONE)
                 .toCompletableFuture()
                 .join();
     }

@@ -27,7 +27,8 @@ class PolicyQueriesTest {
     }
 
     private String explain(String source, String destination, String port) {
-        return answer(questions.connection(source, destination, port)).text();
+        return answer(questions.connection(source, destination, port, DestinationNat.NONE))
+                .text();
     }
 
     private PolicyReport check(String name, String spec) {

@@ -1,0 +1,119 @@
+package io.fastdp.diagnostics.drops;
+
+import com.google.common.collect.Sets;
+import io.fastdp.diagnostics.drops.DropReport.Drop;
+import io.fastdp.diagnostics.drops.TraceTally.Sighting;
+import io.fastdp.diagnostics.host.ProtocolCounters;
+import io.fastdp.diagnostics.loss.Loss;
+import io.fastdp.diagnostics.loss.LossCause;
+import io.fastdp.diagnostics.packetpath.IptablesEvaluator;
+import io.fastdp.diagnostics.packetpath.SyntheticPacket;
+import io.fastdp.firewall.iptables.IptablesSnapshot;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Watches the rules of iptables-legacy, which the nftables trace does not cover. A rule is blamed if its counter has grown
+ * and it can match a watched packet. Use it in one network namespace.
+ */
+final class LegacyRuleWatch {
+    private static final List<String> TABLES = List.of("raw", "mangle", "filter", "security");
+
+    private final Map<IpVersion, Map<String, Long>> before = new EnumMap<>(IpVersion.class);
+
+    LegacyRuleWatch() throws IOException {
+        for (IpVersion version : IpVersion.values()) {
+            IptablesSnapshot.readLegacy(version).ifPresent(rules -> before.put(version, rules.refusals()));
+        }
+    }
+
+    boolean isInUse() {
+        return !before.isEmpty();
+    }
+
+    DropReport report(
+            NetlinkKernel kernel, String place, boolean isNode, WatchedTraffic traffic, Set<Sighting> sightings)
+            throws IOException {
+        List<Drop> drops = new ArrayList<>();
+        List<String> notSeen = new ArrayList<>();
+        for (Map.Entry<IpVersion, Map<String, Long>> each : before.entrySet()) {
+            IptablesSnapshot rules = IptablesSnapshot.readLegacy(each.getKey())
+                    .orElseThrow(() -> new IOException("cannot list the rules of iptables-legacy"));
+            Map<String, Long> grown = ProtocolCounters.increases(each.getValue(), rules.refusals());
+            Map<String, PacketFlow> victims = grown.isEmpty()
+                    ? Map.of()
+                    : victims(
+                            kernel,
+                            rules,
+                            Sets.filter(
+                                    sightings, seen -> IpVersion.of(seen.flow().source()) == each.getKey()));
+            grown.forEach((rule, packets) -> {
+                PacketFlow flow = victims.get(rule);
+                if (flow == null) {
+                    notSeen.add("whose packets this rule of iptables-legacy drops on " + place + ": " + rule);
+                } else {
+                    LossCause cause = traffic.isTunnel(flow) ? LossCause.TUNNEL_RULE : LossCause.FIREWALL_RULE;
+                    drops.add(new Drop(
+                            new Loss(cause, place, "iptables-legacy " + rule, List.of(), packets, isNode),
+                            Optional.of(flow),
+                            false));
+                }
+            });
+        }
+        return new DropReport(drops, false, true, notSeen);
+    }
+
+    /** Returns a packet that each rule may refuse. */
+    private static Map<String, PacketFlow> victims(
+            NetlinkKernel kernel, IptablesSnapshot rules, Set<Sighting> sightings) throws IOException {
+        Map<LinkIndex, String> devices = new HashMap<>();
+        Set<InetAddress> own = new HashSet<>();
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
+            route.links().list().forEach(link -> devices.put(link.index(), link.name()));
+            route.addresses().list().forEach(address -> own.add(address.prefix().address()));
+        }
+        IptablesEvaluator evaluator = new IptablesEvaluator(List.of(rules));
+        Map<String, PacketFlow> victims = new HashMap<>();
+        Set<List<Object>> opened = new HashSet<>();
+        for (Sighting seen : sightings) {
+            PacketFlow flow = seen.flow();
+            // The evaluator takes a packet for the first of its connection, which a stateful firewall treats
+            // differently.
+            if (opened.contains(List.of(flow.destination(), flow.source(), flow.protocol()))) {
+                continue;
+            }
+            opened.add(List.of(flow.source(), flow.destination(), flow.protocol()));
+            String in = seen.in().map(devices::get).orElse("");
+            String out = seen.out().map(devices::get).orElse("");
+            SyntheticPacket packet = new SyntheticPacket(
+                    flow.source(), flow.destination(), flow.protocol(), flow.port(), in, out, in.equals(out), own);
+            for (String chain : chains(packet)) {
+                TABLES.stream()
+                        .flatMap(table -> evaluator.evaluate(table, chain, packet).stream())
+                        .forEach(result -> victims.putIfAbsent(result.rule(), flow));
+            }
+        }
+        return victims;
+    }
+
+    private static List<String> chains(SyntheticPacket packet) {
+        if (packet.out().isEmpty()) {
+            return packet.localAddresses().contains(packet.destination())
+                    ? List.of("PREROUTING", "INPUT")
+                    : List.of("PREROUTING");
+        }
+        return List.of(packet.in().isEmpty() ? "OUTPUT" : "FORWARD", "POSTROUTING");
+    }
+}

@@ -1,0 +1,156 @@
+package io.fastdp.diagnostics.drops;
+
+import io.fastdp.diagnostics.drops.DropReport.Drop;
+import io.fastdp.diagnostics.loss.Loss;
+import io.fastdp.diagnostics.loss.LossCause;
+import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkCalls;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftTrace;
+import io.fastdp.netlink.nft.RefusedChangeException;
+import io.fastdp.netlink.nft.TableName;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds the firewall rules of one network namespace that drop the watched packets. For one thread at a time. */
+final class RuleWatch implements Closeable {
+    /** Limits the work of one poll if another program flags packets without a rate limit. */
+    private static final int MAX_READS = 100;
+
+    private final NetlinkKernel kernel;
+    private final WatchedTraffic traffic;
+    private final String place;
+    private final boolean isNode;
+    private final LegacyRuleWatch legacy;
+    private final NftNetlink nft;
+    private final NftTrace trace;
+    private final String tableName;
+    private final TraceTally tally;
+    private final List<TableName> tables = new ArrayList<>();
+    private final List<String> notSeen = new ArrayList<>();
+
+    private RuleWatch(NetlinkKernel kernel, WatchedTraffic traffic, String place, boolean isNode) throws IOException {
+        this.kernel = kernel;
+        this.traffic = traffic;
+        this.place = place;
+        this.isNode = isNode;
+        this.legacy = new LegacyRuleWatch();
+        this.nft = NftNetlink.open(kernel);
+        this.trace = NetlinkCalls.closingOnFailure(nft::close, () -> NftTrace.open(kernel));
+        // Several commands may watch at once.
+        this.tableName = "fastdp-drops-" + Integer.toUnsignedString(nft.portId());
+        this.tally = new TraceTally(tableName, traffic, isNode);
+    }
+
+    /** Starts to watch the calling thread's namespace, which is that of the node or of the container. */
+    static RuleWatch open(NetlinkKernel kernel, WatchedTraffic traffic, String place, boolean isNode)
+            throws IOException {
+        RuleWatch watch = new RuleWatch(kernel, traffic, place, isNode);
+        return NetlinkCalls.closingOnFailure(watch::close, () -> {
+            watch.install();
+            return watch;
+        });
+    }
+
+    private void install() throws NetlinkException {
+        if (!isNode && !legacy.isInUse() && nft.tables().isEmpty()) {
+            return; // Most containers have no firewall, and every chain costs time.
+        }
+        boolean flagsSent = isNode && installIfSupported(NftFamily.NETDEV, SamplingTable::atPorts);
+        if (isNode) {
+            installIfSupported(NftFamily.BRIDGE, table -> table.at(Set.of(NftHook.PREROUTING), !flagsSent, false));
+        }
+        // The forward hook sees the container's address in packets that NAT has translated.
+        Set<NftHook> hooks = EnumSet.of(NftHook.PREROUTING, NftHook.FORWARD, NftHook.OUTPUT);
+        for (IpVersion version : Stream.concat(traffic.addresses().stream(), traffic.peers().stream())
+                .map(IpVersion::of)
+                .distinct()
+                .toList()) {
+            install(
+                    NftFamily.of(version),
+                    table -> table.at(
+                            hooks, !flagsSent, isNode && !traffic.peers().isEmpty()));
+        }
+    }
+
+    private void install(NftFamily family, Function<SamplingTable, List<NftChange>> chains) throws NetlinkException {
+        TableName name = new TableName(family, tableName);
+        nft.commit(chains.apply(new SamplingTable(name, traffic)));
+        tables.add(name);
+    }
+
+    private boolean installIfSupported(NftFamily family, Function<SamplingTable, List<NftChange>> chains)
+            throws NetlinkException {
+        try {
+            install(family, chains);
+            return true;
+        } catch (RefusedChangeException e) {
+            notSeen.add("rules of the family " + family + " on " + place + ": " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Takes the events that have arrived. It may be called in any namespace. */
+    void poll() throws NetlinkException {
+        for (int read = 0; read < MAX_READS; read++) {
+            List<NftTrace.Event> events = trace.receive(Duration.ZERO);
+            if (events.isEmpty()) {
+                return;
+            }
+            events.forEach(tally::add);
+        }
+    }
+
+    /** Must be called in the watched namespace. */
+    DropReport report() throws IOException {
+        boolean sampled = trace.hasLostEvents() || tally.isFull();
+        for (TableName table : tables) {
+            sampled |= nft.counters(table).stream().anyMatch(counter -> counter.packets() > 0);
+        }
+        if (sampled) {
+            notSeen.add("rare drops by firewall rules, because only a sample of this much traffic is traced");
+        }
+        List<Drop> drops = new ArrayList<>();
+        tally.drops().forEach((rule, count) -> {
+            boolean isTunnel = rule.cause() == LossCause.TUNNEL_RULE;
+            drops.add(new Drop(
+                    new Loss(rule.cause(), place, detail(rule), List.of(), count.packets(), isTunnel),
+                    Optional.of(count.first()),
+                    true));
+        });
+        return new DropReport(drops, tally.sawTraffic(), true, notSeen)
+                .plus(legacy.report(kernel, place, isNode, traffic, tally.sightings()));
+    }
+
+    private String detail(TraceTally.DroppingRule rule) {
+        if (rule.cause() != LossCause.FIREWALL_RULE && rule.cause() != LossCause.TUNNEL_RULE) {
+            return "table " + rule.table();
+        }
+        try {
+            return FirewallRuleDescription.lookUp(kernel, rule.table(), rule.chain(), rule.handle());
+        } catch (IOException e) {
+            // For example, another program has changed the table while it was listed.
+            return "table " + rule.table() + ", chain " + rule.chain() + ", handle " + rule.handle();
+        }
+    }
+
+    @Override
+    public void close() {
+        nft.close();
+        trace.close();
+    }
+}
