@@ -100,6 +100,9 @@ class RealKubernetesPluginIT {
             trace web svc/empty tcp 80               | 1 | has no pod for that service
             trace web svc/empty                      | 2 | ports of the Service shop/empty: 80/tcp 443/tcp
             trace web 10.96.0.1                      | 2 | is in a Service range
+            trace web db.shop.svc.cluster.local      | 0 | targetPort is 15432/tcp
+            trace web other -v 1 --as-uid=7          | 0 | is answered
+            drops web db --time 1s                   | 2 | On node01:.*not seen:
             trace svc/db web                         | 2 | can only be the destination
             trace web db -ndefault                   | 2 | pods "db" not found
             policy                                   | 0 | On node01:.*On node02:.*ingress: only-web
