@@ -1,5 +1,6 @@
 package io.fastdp.tests.e2e.diagnostics;
 
+import io.fastdp.tests.lab.Environment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
@@ -179,6 +180,9 @@ class DoctorIT {
                 "--host-root=" + node.lab().directory("host"),
                 "--db-prefix=" + node.lab().directory(node.name()).resolve("weave")));
         command.addAll(List.of(more));
+        if (Environment.isEmulated()) {
+            command.add("--timeout=2m");
+        }
         CommandResult outcome = node.fastdp(command.toArray(String[]::new));
         assertThat(outcome.status()).as(outcome::toString).isLessThan(2);
         return DoctorRuns.findings(outcome);
