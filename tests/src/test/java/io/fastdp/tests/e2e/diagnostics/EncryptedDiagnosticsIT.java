@@ -12,7 +12,7 @@ import io.fastdp.tests.lab.run.RunsIn;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The doctor, {@code trace} and {@code verify} judge a network with openvswitch and ESP correctly. */
+/** The doctor, {@code trace}, {@code drops} and {@code verify} judge a network with openvswitch and ESP correctly. */
 @RunsIn(Configuration.MAIN)
 class EncryptedDiagnosticsIT {
     @Test
@@ -39,6 +39,10 @@ class EncryptedDiagnosticsIT {
                     () -> node.fastdp("doctor").toString(),
                     () -> DoctorRuns.faults(node.fastdp("doctor"))
                             .anyMatch(fault -> fault.contains("this host's firewall drops incoming ESP")));
+            assertThat(node.fastdp("drops", "left", pair.right().address(), "--time=3s")
+                            .output())
+                    .contains("drops the tunnel's packets: table inet fault", "esp drop")
+                    .doesNotContain("the side of");
         }
     }
 }

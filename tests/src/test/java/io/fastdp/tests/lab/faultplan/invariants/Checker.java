@@ -35,6 +35,7 @@ public final class Checker {
         await(new Names(cluster));
         await(new KernelEntries(cluster));
         await(new QuietDoctor(cluster));
+        await(new QuietDrops(cluster));
         await(new FullMesh(cluster));
         await(found -> cluster.traffic().connectAll());
         // Waiting cannot undo these two.
