@@ -145,12 +145,10 @@ public final class Doctor {
         scan.extendTo(countingSince.plus(MIN_SCAN));
         // The interface of a pod that is being attached is incomplete for a moment, and for longer on a busy host, so
         // anything that looks broken is read again.
+        DeviceReader again = new DeviceReader(kernel, parts, agentReader.isDown());
         Devices settled = devices.areSettled()
                 ? devices
-                : scan.read(
-                        "devices",
-                        DeviceReader.unknown(parts),
-                        () -> new DeviceReader(kernel, parts, agentReader.isDown()).read(files));
+                : scan.read("devices", DeviceReader.unknown(parts), () -> again.read(files));
         List<PodInterfaceSnapshot> ends =
                 pods.stream().noneMatch(PodCheck::isBroken) ? pods : pods(scan, parts.bridge());
         Map<String, Long> grown = ProtocolCounters.increases(before, scan.read("counters", Map.of(), counters::last));

@@ -95,7 +95,8 @@ final class SamplingTable {
     List<NftChange> at(Set<NftHook> hooks, boolean includesSent, boolean includesTunnel) {
         for (NftHook hook : hooks) {
             List<NftRule> rules = new ArrayList<>(between(PacketField::destination, PacketField::source));
-            if (includesSent) {
+            // A packet to a Service has the other end's address only after the prerouting hook.
+            if (includesSent || (traffic.other().isPresent() && hook != NftHook.PREROUTING)) {
                 rules.addAll(between(PacketField::source, PacketField::destination));
             }
             if (includesTunnel && (hook == NftHook.PREROUTING || hook == NftHook.OUTPUT)) {

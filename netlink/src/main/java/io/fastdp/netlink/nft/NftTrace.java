@@ -66,10 +66,10 @@ public final class NftTrace implements Closeable {
 
     /** Returns the next few events in the kernel's order, or none after the timeout. */
     public List<Event> receive(Duration timeout) throws NetlinkException {
-        List<Optional<Event>> events =
-                subscription.receive(timeout, message -> read(message).map(Optional::of), Optional.<Event>empty());
-        hasLostEvents |= events.contains(Optional.<Event>empty());
-        return events.stream().flatMap(Optional::stream).toList();
+        List<List<Event>> events =
+                subscription.receive(timeout, message -> read(message).map(List::of), List.of());
+        hasLostEvents |= events.stream().anyMatch(List::isEmpty);
+        return events.stream().flatMap(List::stream).toList();
     }
 
     /** Whether the socket's buffer has ever overflowed. */

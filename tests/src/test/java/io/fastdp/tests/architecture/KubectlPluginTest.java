@@ -84,4 +84,12 @@ class KubectlPluginTest {
         assertThat(plugin("policy --node node2").orFail().errors())
                 .contains("does not enforce adminnetworkpolicies (legacy)");
     }
+
+    @Test
+    void dropsWatchesAPodOfAServiceOnItsTargetPort() throws IOException {
+        CommandResult result = plugin("drops db svc/web tcp 80").orFail();
+
+        assertThat(result.output()).endsWith("drops shop/db 10.32.0.1 tcp 8080\n");
+        assertThat(result.errors()).contains("one pod of the Service shop/web, 10.32.0.1; it has 2.");
+    }
 }

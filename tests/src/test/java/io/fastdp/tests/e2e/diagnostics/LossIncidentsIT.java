@@ -17,6 +17,7 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -273,6 +274,16 @@ class LossIncidentsIT extends IncidentFixture {
         assertFirstLine(trace, 1, "is lost: policies .*isolated by shop/server\\d+$");
         assertThat(trace.output()).containsPattern("policies +passes +- +egress: [^;]*\n +vethwe");
         assertOnlyCause(scene.drops(), "5001/tcp.*a network policy blocks packets on node02");
+    }
+
+    @Test
+    void egressPolicyBlocksThePodBehindAService() throws IOException {
+        iptables("node01 iptables-nft -t nat -A PREROUTING -p udp --dport 80 -j DNAT --to-destination $SERVER:5001");
+        stage.first.isolate(scene.client.toString(), "'policyTypes':['Egress']");
+        awaitBlocked();
+        scene.traffic.send(new InetSocketAddress(SERVICE, 80), 100);
+
+        assertOnlyCause(scene.drops("udp", "5001"), "a network policy blocks packets on node01");
     }
 
     @Test

@@ -102,7 +102,7 @@ class RealKubernetesPluginIT {
             trace web 10.96.0.1                      | 2 | is in a Service range
             trace web db.shop.svc.cluster.local      | 0 | targetPort is 15432/tcp
             trace web other -v 1 --as-uid=7          | 0 | is answered
-            drops web db --time 1s                   | 2 | On node01:.*not seen:
+            drops web svc/db tcp 5432 --time 1s      | 2 | one pod of the Service.*On node01:.*not seen:
             trace svc/db web                         | 2 | can only be the destination
             trace web db -ndefault                   | 2 | pods "db" not found
             policy                                   | 0 | On node01:.*On node02:.*ingress: only-web

@@ -103,7 +103,8 @@ public final class SteadyTraffic implements Closeable {
         send(new InetSocketAddress(group, port), 100);
     }
 
-    private void send(InetSocketAddress target, int size) throws IOException {
+    /** Starts to send datagrams to any address. */
+    public void send(InetSocketAddress target, int size) throws IOException {
         DatagramChannel sender = open(client, DatagramChannel::open);
         repeat(() -> sender.send(ByteBuffer.allocate(size), target));
     }

@@ -31,6 +31,8 @@ record QuietDoctor(FaultCluster cluster) implements Invariant {
     /** {@link FullMesh} and {@link FastPaths} judge the paths more exactly. */
     private List<String> expectedPhrases() {
         List<String> phrases = new ArrayList<>(List.of("has not offered a route"));
+        // An agent remembers repeated short faults for longer than a check waits.
+        phrases.add("of its packets in the last minutes");
         if (cluster.hosts().stream().anyMatch(Host::hasOnlySleeve)) {
             phrases.add("sleeve");
         }
