@@ -193,7 +193,7 @@ record StepCounters(
         /**
          * Returns how many packets a step dropped, or if none, how many it passed. Returns empty if it has no counter.
          *
-         * @param probeSeen whether the probe has passed the step's device, whose drops are then those of other traffic
+         * @param probeSeen whether the probe was seen on the step's device, whose drops may be those of other traffic
          */
         Optional<Count> at(TraceStep step, boolean probeSeen) {
             // A service may have chosen a different pod than the one that was read first.
@@ -207,7 +207,9 @@ record StepCounters(
                 return Optional.empty();
             }
             Counter counter = step.counter().get();
-            long dropped = counter.kind() == Counter.Kind.DEVICE && !probeSeen ? difference(counter.ofDrops()) : 0;
+            // A device can still drop an outgoing packet that was seen on it.
+            boolean hasPassed = probeSeen && difference(counter) > 0;
+            long dropped = counter.kind() == Counter.Kind.DEVICE && !hasPassed ? difference(counter.ofDrops()) : 0;
             return Optional.of(
                     dropped > 0 ? new Count(dropped, true) : new Count(difference(counter), counter.drops()));
         }

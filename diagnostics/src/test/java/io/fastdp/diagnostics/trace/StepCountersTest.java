@@ -49,6 +49,13 @@ class StepCountersTest {
     }
 
     @Test
+    void deviceThatSendsNothingHasDroppedTheProbe() {
+        Span span = new Span(counters(5, 1, 0), counters(5, 4, 0));
+
+        assertThat(span.at(TraceStep.at(PORT, ""), true)).contains(new Count(3, true));
+    }
+
+    @Test
     void ruleCountsThePacketsThatItRefused() {
         TraceStep step = TraceStep.end("iptables", "", "").counted(Counter.rule(RULE, true));
 
