@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 /** Watches a container's traffic on its node with all sources: counters, firewall rules and the datapath. For one thread. */
 final class NodeWatch implements Closeable {
     /** Polling wakes the thread far less often than waiting for each event would. */
-    private static final long POLL_MILLIS = 50;
+    private static final long POLL_MILLIS = 200;
 
     /** Where the kernel's default range of ephemeral ports begins. */
     private static final int FIRST_CLIENT_PORT = 32_768;
@@ -33,8 +33,8 @@ final class NodeWatch implements Closeable {
     /** @param container empty for the node's own firewall */
     private record Firewall(String place, Optional<ContainerDevice> container, RuleWatch rules) {}
 
-    private interface Source {
-        DropReport read() throws IOException;
+    private interface Source<T> {
+        T read() throws IOException;
     }
 
     /**
@@ -49,20 +49,21 @@ final class NodeWatch implements Closeable {
         this.counters = new CounterWatch(
                 kernel, ends.stream().flatMap(end -> end.interfaces().stream()).toList());
         this.datapath = new DatapathWatch(kernel, parts);
-        watchFirewall(kernel, ends.get(0), node, Optional.empty());
-        ends.forEach(end -> watchFirewall(
-                kernel, end, end.name(), Optional.of(end.interfaces().get(0))));
+        watchFirewall(node, Optional.empty(), () -> RuleWatch.onNode(kernel, ends.get(0), node, parts.bridge()));
+        for (WatchedTraffic end : ends) {
+            watchFirewall(end.name(), Optional.of(end.interfaces().get(0)), () -> RuleWatch.inContainer(kernel, end));
+        }
     }
 
-    private void watchFirewall(
-            NetlinkKernel kernel, WatchedTraffic traffic, String place, Optional<ContainerDevice> container) {
+    private void watchFirewall(String place, Optional<ContainerDevice> container, Source<RuleWatch> opener) {
         add("the firewall of " + place + ", whose trace needs nftables of Linux 5.13 or later", () -> {
-            RuleWatch rules = container.isPresent()
-                    ? container.get().call(() -> RuleWatch.open(kernel, traffic, place, false))
-                    : RuleWatch.open(kernel, traffic, place, true);
-            firewalls.add(new Firewall(place, container, rules));
+            firewalls.add(new Firewall(place, container, inside(container, opener)));
             return DropReport.EMPTY;
         });
+    }
+
+    private static <T> T inside(Optional<ContainerDevice> container, Source<T> source) throws IOException {
+        return container.isPresent() ? container.get().call(source::read) : source.read();
     }
 
     /** Returns after this time, or when it is stopped. */
@@ -77,17 +78,13 @@ final class NodeWatch implements Closeable {
         add("the counters of " + node, () -> counted(counters.losses(node, this::nameOf), counters.notSeen()));
         add("the datapath of " + node, () -> counted(datapath.losses(node, ends.get(0)), List.of()));
         for (Firewall each : firewalls) {
-            add(
-                    "the firewall of " + each.place(),
-                    () -> each.container().isPresent()
-                            ? each.container().get().call(each.rules()::report)
-                            : each.rules().report());
+            add("the firewall of " + each.place(), () -> inside(each.container(), each.rules()::report));
         }
         return report;
     }
 
     /** The failure of one source does not hide what the others have found. */
-    private void add(String what, Source source) {
+    private void add(String what, Source<DropReport> source) {
         try {
             report = report.plus(source.read());
         } catch (IOException e) {

@@ -8,9 +8,9 @@ import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftFamily;
-import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftTrace;
 import io.fastdp.netlink.nft.RefusedChangeException;
@@ -19,10 +19,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -56,34 +54,38 @@ final class RuleWatch implements Closeable {
         this.tally = new TraceTally(tableName, traffic, isNode);
     }
 
-    /** Starts to watch the calling thread's namespace, which is that of the node or of the container. */
-    static RuleWatch open(NetlinkKernel kernel, WatchedTraffic traffic, String place, boolean isNode)
+    /** Starts to watch the calling thread's namespace, which is the node's. */
+    static RuleWatch onNode(NetlinkKernel kernel, WatchedTraffic traffic, String node, String bridge)
             throws IOException {
-        RuleWatch watch = new RuleWatch(kernel, traffic, place, isNode);
+        boolean mayTranslate =
+                !Sysctl.read("netfilter/nf_conntrack_count").orElse("0").equals("0");
+        RuleWatch watch = new RuleWatch(kernel, traffic, node, true);
         return NetlinkCalls.closingOnFailure(watch::close, () -> {
-            watch.install();
+            boolean atPorts = watch.installIfSupported(NftFamily.NETDEV, SamplingTable::atPorts);
+            boolean onBridge = watch.installIfSupported(NftFamily.BRIDGE, table -> table.onBridge(!atPorts));
+            watch.installForIp(table -> table.onNode(Optional.of(bridge).filter(any -> onBridge), mayTranslate));
             return watch;
         });
     }
 
-    private void install() throws NetlinkException {
-        if (!isNode && !legacy.isInUse() && nft.tables().isEmpty()) {
-            return; // Most containers have no firewall, and every chain costs time.
-        }
-        boolean flagsSent = isNode && installIfSupported(NftFamily.NETDEV, SamplingTable::atPorts);
-        if (isNode) {
-            installIfSupported(NftFamily.BRIDGE, table -> table.at(Set.of(NftHook.PREROUTING), !flagsSent, false));
-        }
-        // The forward hook sees the container's address in packets that NAT has translated.
-        Set<NftHook> hooks = EnumSet.of(NftHook.PREROUTING, NftHook.FORWARD, NftHook.OUTPUT);
+    /** Starts to watch the calling thread's namespace, which is the container's. */
+    static RuleWatch inContainer(NetlinkKernel kernel, WatchedTraffic traffic) throws IOException {
+        RuleWatch watch = new RuleWatch(kernel, traffic, traffic.name(), false);
+        return NetlinkCalls.closingOnFailure(watch::close, () -> {
+            // Most containers have no firewall, and every chain costs time.
+            if (watch.legacy.isInUse() || !watch.nft.tables().isEmpty()) {
+                watch.installForIp(SamplingTable::inContainer);
+            }
+            return watch;
+        });
+    }
+
+    private void installForIp(Function<SamplingTable, List<NftChange>> chains) throws NetlinkException {
         for (IpVersion version : Stream.concat(traffic.addresses().stream(), traffic.peers().stream())
                 .map(IpVersion::of)
                 .distinct()
                 .toList()) {
-            install(
-                    NftFamily.of(version),
-                    table -> table.at(
-                            hooks, !flagsSent, isNode && !traffic.peers().isEmpty()));
+            install(NftFamily.of(version), chains);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.fastdp.diagnostics.drops;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
@@ -17,8 +19,9 @@ import io.fastdp.netlink.packet.ProbePacket;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -30,9 +33,9 @@ final class SamplingTable {
     private static final String SKIPPED = "skipped";
 
     /** Each flagged packet causes dozens of messages. */
-    private static final int PER_SECOND = 20;
+    private static final int PER_SECOND = 10;
 
-    private static final int BURST = 50;
+    private static final int BURST = 20;
 
     /** Before all usual chains, including reassembly (-400). */
     private static final int PRIORITY = -1000;
@@ -41,6 +44,8 @@ final class SamplingTable {
     private static final String PORTS = "ports";
     private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
     private static final int SYN = 2;
+    private static final FieldValue TRANSLATED =
+            FieldValue.u32(TrackedConnection.SOURCE_NAT | TrackedConnection.DESTINATION_NAT);
 
     private final WatchedTraffic traffic;
     private final NftFamily family;
@@ -75,9 +80,9 @@ final class SamplingTable {
     /** For the family {@code netdev}: flags what the container sends, whichever source address it uses. */
     List<NftChange> atPorts() {
         List<NftRule> rules = List.of(
-                flag(ofType(EtherTypes.ARP)),
+                flag(ofType(NftRule.builder(), EtherTypes.ARP)),
                 sample(traffic.other()
-                        .map(other -> with(rule(other), PacketField::destination, other))
+                        .map(other -> with(ofVersion(NftRule.builder(), other), PacketField::destination, other))
                         .orElseGet(NftRule::builder)));
         for (ContainerDevice each : traffic.interfaces()) {
             changes.add(table.addIngressChain(each.port(), each.port(), PRIORITY));
@@ -86,41 +91,85 @@ final class SamplingTable {
         return changes;
     }
 
-    /**
-     * For the other families. Each chain has the name of its hook.
-     *
-     * @param includesSent whether to flag the container's outgoing packets, too
-     * @param includesTunnel whether to flag the packets between nodes, which lose their flag when they are encapsulated
-     */
-    List<NftChange> at(Set<NftHook> hooks, boolean includesSent, boolean includesTunnel) {
-        for (NftHook hook : hooks) {
-            List<NftRule> rules = new ArrayList<>(between(PacketField::destination, PacketField::source));
-            // A packet to a Service has the other end's address only after the prerouting hook.
-            if (includesSent || (traffic.other().isPresent() && hook != NftHook.PREROUTING)) {
-                rules.addAll(between(PacketField::source, PacketField::destination));
-            }
-            if (includesTunnel && (hook == NftHook.PREROUTING || hook == NftHook.OUTPUT)) {
-                rules.add(flag(protocol(PacketFlow.ESP, true)));
-                rules.add(flag(protocol(ProbePacket.UDP, true)
-                        .between(
-                                PacketField.DESTINATION_PORT,
-                                FieldValue.be16(traffic.meshPort()),
-                                FieldValue.be16(traffic.meshPort() + 1),
-                                true)));
-            }
-            add(NftChain.at(hook, PRIORITY, false, hook.name()), rules);
-        }
+    /** For the family {@code bridge}: flags what the container is sent, and optionally what it sends. */
+    List<NftChange> onBridge(boolean includesSent) {
+        add(NftHook.PREROUTING, includesSent ? bothWays(NftRule::builder) : received(NftRule::builder));
         return changes;
     }
 
+    /** For an IP family in the container. */
+    List<NftChange> inContainer() {
+        add(NftHook.PREROUTING, received(NftRule::builder));
+        add(NftHook.OUTPUT, sent(NftRule::builder));
+        return changes;
+    }
+
+    /**
+     * For an IP family on the node. A rate limit is the most expensive part of a rule, so packets that another table has
+     * sampled are left out.
+     *
+     * @param sampledBridge the bridge, if its packets have been sampled
+     * @param mayTranslate whether conntrack is in use; a rule that refers to it would otherwise turn it on
+     */
+    List<NftChange> onNode(Optional<String> sampledBridge, boolean mayTranslate) {
+        add(
+                NftHook.PREROUTING,
+                Iterables.concat(
+                        sampledBridge
+                                .map(bridge -> received(() -> NftRule.builder().incoming(bridge, false)))
+                                .orElseGet(() -> bothWays(NftRule::builder)),
+                        tunnel(PacketField::source)));
+        // Only here does a packet of a Service or a masqueraded reply have the addresses of both ends.
+        add(
+                NftHook.FORWARD,
+                mayTranslate
+                        ? bothWays(() -> NftRule.builder().anyBit(PacketField.CONNECTION_STATUS, TRANSLATED, true))
+                        : List.of());
+        add(NftHook.OUTPUT, Iterables.concat(bothWays(NftRule::builder), tunnel(PacketField::destination)));
+        return changes;
+    }
+
+    /** A packet loses its flag when it is encapsulated. */
+    private List<NftRule> tunnel(Function<IpVersion, PacketField> peerField) {
+        List<InetAddress> peers = traffic.peers().stream()
+                .filter(peer -> NftFamily.of(IpVersion.of(peer)) == family)
+                .toList();
+        return peers.isEmpty()
+                ? List.of()
+                : Stream.of(
+                                protocol(PacketFlow.ESP, true),
+                                protocol(ProbePacket.UDP, true)
+                                        .between(
+                                                PacketField.DESTINATION_PORT,
+                                                FieldValue.be16(traffic.meshPort()),
+                                                FieldValue.be16(traffic.meshPort() + 1),
+                                                true))
+                        .map(rule -> flag(peers.size() == 1 ? with(rule, peerField, peers.get(0)) : rule))
+                        .toList();
+    }
+
+    private List<NftRule> received(Supplier<NftRule.Builder> packets) {
+        return between(packets, PacketField::destination, PacketField::source);
+    }
+
+    private List<NftRule> sent(Supplier<NftRule.Builder> packets) {
+        return between(packets, PacketField::source, PacketField::destination);
+    }
+
+    private List<NftRule> bothWays(Supplier<NftRule.Builder> packets) {
+        return Stream.concat(received(packets).stream(), sent(packets).stream()).toList();
+    }
+
     private List<NftRule> between(
-            Function<IpVersion, PacketField> ownField, Function<IpVersion, PacketField> otherField) {
+            Supplier<NftRule.Builder> packets,
+            Function<IpVersion, PacketField> ownField,
+            Function<IpVersion, PacketField> otherField) {
         List<NftRule> rules = new ArrayList<>();
         for (InetAddress own : traffic.addresses()) {
             IpVersion version = IpVersion.of(own);
             if ((seesFrames() || family == NftFamily.of(version))
                     && IpVersion.of(traffic.other().orElse(own)) == version) {
-                NftRule.Builder rule = with(rule(own), ownField, own);
+                NftRule.Builder rule = with(ofVersion(packets.get(), own), ownField, own);
                 rules.add(sample(traffic.other()
                         .map(other -> with(rule, otherField, other))
                         .orElse(rule)));
@@ -133,9 +182,8 @@ final class SamplingTable {
         return family == NftFamily.BRIDGE || family == NftFamily.NETDEV;
     }
 
-    /** Starts a rule for packets of this address's IP version. */
-    private NftRule.Builder rule(InetAddress address) {
-        return seesFrames() ? ofType(IpVersion.of(address).etherType()) : NftRule.builder();
+    private NftRule.Builder ofVersion(NftRule.Builder rule, InetAddress address) {
+        return seesFrames() ? ofType(rule, IpVersion.of(address).etherType()) : rule;
     }
 
     private static NftRule.Builder with(
@@ -143,8 +191,8 @@ final class SamplingTable {
         return rule.equal(field.apply(IpVersion.of(address)), FieldValue.address(address), true);
     }
 
-    private static NftRule.Builder ofType(int etherType) {
-        return NftRule.builder().equal(PacketField.ETHER_TYPE, FieldValue.be16(etherType), true);
+    private static NftRule.Builder ofType(NftRule.Builder rule, int etherType) {
+        return rule.equal(PacketField.ETHER_TYPE, FieldValue.be16(etherType), true);
     }
 
     private static NftRule.Builder protocol(int number, boolean is) {
@@ -159,7 +207,11 @@ final class SamplingTable {
         return packets.limit(PER_SECOND, BURST).trace().accept();
     }
 
-    private void add(NftChain chain, List<NftRule> rules) {
+    private void add(NftHook hook, Iterable<NftRule> rules) {
+        add(NftChain.at(hook, PRIORITY, false, hook.name()), rules);
+    }
+
+    private void add(NftChain chain, Iterable<NftRule> rules) {
         changes.add(table.addChain(chain));
         rules.forEach(rule -> changes.add(table.appendRule(chain.name(), rule)));
     }

@@ -60,7 +60,7 @@ final class TraceTally {
                 .ifPresent(packet -> PacketFlow.parse(packet.network(), packet.transport())
                         .ifPresent(flow -> remember(event, packet, flow, isOwn)));
         Seen seen = packets.getIfPresent(event.packetId());
-        if (seen == null || !isWatched(seen)) {
+        if (seen == null || !(isOwn || event.drops()) || !isWatched(seen)) {
             return;
         }
         // Even an idle container sends router solicitations and membership reports.

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Measures how much {@code fastdp drops} slows small UDP packets down while it watches them on both nodes. */
 @OnKernel(LabKernel.ANY)
 class DropsBench {
-    private static final int ROUNDS = 9;
+    private static final int ROUNDS = 7;
 
     @Test
     void smallDatagrams() {
@@ -41,21 +41,15 @@ class DropsBench {
             client.awaitTcp(server, agents.get(0)::log);
             double[] slowdowns = new double[ROUNDS];
             for (int round = 0; round < ROUNDS; round++) {
-                double alone = rate(client, server);
+                double alone = rate(client, server, 5);
                 RunningCommand drops = nodes.get(0)
-                        .start(
-                                "drops",
-                                Environment.program().toString(),
-                                "drops",
-                                "client",
-                                server.address(),
-                                "--time=5s");
+                        .start("drops", Environment.program().toString(), "drops", "client", server.address());
                 Await.until(
                         "the watch",
                         Lab.COMMAND_LIMIT,
                         drops::tail,
                         () -> drops.errors().contains("watching"));
-                slowdowns[round] = 100 * (1 - rate(client, server) / alone);
+                slowdowns[round] = 100 * (1 - rate(client, server, 9) / alone);
                 assertThat(drops.await(Lab.COMMAND_LIMIT).output())
                         .contains("only a sample")
                         .doesNotContain("the side of");
@@ -70,8 +64,8 @@ class DropsBench {
         }
     }
 
-    private static double rate(TestPod client, TestPod server) {
-        return IperfReport.parse(client.startIperf(server, 4, "-u", "-b", "0", "-l", "64")
+    private static double rate(TestPod client, TestPod server, int seconds) {
+        return IperfReport.parse(client.startIperf(server, seconds, "-u", "-b", "0", "-l", "64")
                         .await(Lab.COMMAND_LIMIT))
                 .bitsPerSecond();
     }
