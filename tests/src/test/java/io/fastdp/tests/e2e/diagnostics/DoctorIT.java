@@ -1,12 +1,12 @@
 package io.fastdp.tests.e2e.diagnostics;
 
-import io.fastdp.tests.lab.Environment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.DoctorRuns;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
