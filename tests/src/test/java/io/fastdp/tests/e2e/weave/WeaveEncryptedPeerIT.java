@@ -49,8 +49,9 @@ class WeaveEncryptedPeerIT {
         node = lab.node(1);
         other = lab.node(2);
         theirs = SimulatedWeavePeer.pod(other, "theirs", "10.32.2.1/12");
-        // Without the later parts of sleeve's fragmentation test, which have no port.
-        plain = node.capture("ip and not esp and not port 6783 and ip[6:2] & 0x1fff = 0");
+        // Sleeve encrypts its own packets. Its later fragments and the ICMP errors that quote it have no port.
+        plain = node.capture(
+                "ip and not esp and not port 6783 and ip[6:2] & 0x1fff = 0 and not (icmp[0] = 3 and icmp[30:2] = 6783)");
         esp = node.capture("esp");
         agent = node.launch(List.of(), "--password=" + PASSWORD, "--ipalloc-init=consensus=1", "--rekey-after=1s");
         agent.awaitReady();
@@ -71,6 +72,8 @@ class WeaveEncryptedPeerIT {
             peer.dial(node);
 
             assertEncryptedFastdp(peer);
+            // Frames are under way while the peer stops and starts again.
+            var unused = ours.start("steady", "ping", "-q", "-i", "0.01", theirs.address());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fastdp.tests.lab.weave;
 
+import com.google.common.util.concurrent.Futures;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.connection.CloseReason;
@@ -236,10 +237,11 @@ public final class SimulatedWeavePeer implements Overlay, AutoCloseable {
         }
     }
 
-    /** Ends as Weave Net does when it is told to: nothing of its encryption is left. */
     @Override
     public void close() throws IOException {
         mesh.close();
+        // The keys must be gone before the VXLAN port closes, or an ICMP error would quote a decrypted packet.
+        Futures.getUnchecked(thread.submit(() -> {}));
         datapath.close();
         socket.close();
         thread.shutdown();

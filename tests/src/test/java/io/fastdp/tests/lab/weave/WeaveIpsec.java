@@ -90,9 +90,9 @@ final class WeaveIpsec {
                 + " mode transport");
     }
 
-    /** Removes all of it. */
+    /** Removes the keys and the policy. The rules stay, so that frames of the remaining flows do not leave in cleartext. */
     void remove() {
-        sh("ip xfrm state flush; ip xfrm policy flush; iptables-legacy -t mangle -F; iptables-legacy -F");
+        sh("ip xfrm state flush; ip xfrm policy flush");
     }
 
     private static String association(String hosts, String spi, byte[] key) {
