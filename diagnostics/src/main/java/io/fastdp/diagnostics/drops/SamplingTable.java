@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Builds a temporary nftables table that flags a sample of the watched packets for the trace. It drops nothing, and the kernel
  * deletes it with the socket that has committed it. Each instance builds one table.
+ *
+ * <p>Every packet of the node passes the base chains, so they have few rules, and these compare addresses first. The kernel does
+ * that inline, whereas it calls a function for a protocol or a device.
  */
 final class SamplingTable {
     /** The counter of the container's packets that exceeded the rate limit. */
@@ -41,7 +43,10 @@ final class SamplingTable {
     private static final int PRIORITY = -1000;
 
     private static final String SAMPLE = "sample";
+    private static final String SAMPLE_TCP = "sample-tcp";
     private static final String PORTS = "ports";
+    private static final String TUNNEL = "tunnel";
+    private static final String AFTER_NAT = "after-nat";
     private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
     private static final int SYN = 2;
     private static final FieldValue TRANSLATED =
@@ -59,18 +64,19 @@ final class SamplingTable {
         changes.add(table.addTemporaryTable());
         changes.add(table.addCounter(SKIPPED));
         // Separate limits keep a bulk transfer from crowding new connections and datagrams out of the sample.
+        NftRule skip = NftRule.builder().count(SKIPPED).goOn();
         add(
-                NftChain.of(SAMPLE),
+                NftChain.of(SAMPLE_TCP),
                 List.of(
-                        flag(protocol(ProbePacket.TCP, false)),
-                        flag(protocol(ProbePacket.TCP, true).anyBit(TCP_FLAGS, FieldValue.u8(SYN), true)),
-                        flag(protocol(ProbePacket.TCP, true)),
-                        NftRule.builder().count(SKIPPED).goOn()));
+                        flag(protocol(ProbePacket.TCP).anyBit(TCP_FLAGS, FieldValue.u8(SYN), true)),
+                        flag(NftRule.builder()),
+                        skip));
+        add(NftChain.of(SAMPLE), List.of(protocol(ProbePacket.TCP).goTo(SAMPLE_TCP), flag(NftRule.builder()), skip));
         if (traffic.protocol() != 0) {
             add(
                     NftChain.of(PORTS),
                     Stream.of(PacketField.DESTINATION_PORT, PacketField.SOURCE_PORT)
-                            .map(field -> protocol(traffic.protocol(), true)
+                            .map(field -> protocol(traffic.protocol())
                                     .equal(field, FieldValue.be16(traffic.port()), true)
                                     .goTo(SAMPLE))
                             .toList());
@@ -79,11 +85,11 @@ final class SamplingTable {
 
     /** For the family {@code netdev}: flags what the container sends, whichever source address it uses. */
     List<NftChange> atPorts() {
-        List<NftRule> rules = List.of(
-                flag(ofType(NftRule.builder(), EtherTypes.ARP)),
-                sample(traffic.other()
-                        .map(other -> with(ofVersion(NftRule.builder(), other), PacketField::destination, other))
-                        .orElseGet(NftRule::builder)));
+        NftRule arp = flag(ofType(NftRule.builder(), EtherTypes.ARP));
+        List<NftRule> rules = traffic.other()
+                .map(other -> List.of(
+                        sample(ofVersion(with(NftRule.builder(), PacketField::destination, other), other)), arp))
+                .orElseGet(() -> List.of(arp, sample(NftRule.builder())));
         for (ContainerDevice each : traffic.interfaces()) {
             changes.add(table.addIngressChain(each.port(), each.port(), PRIORITY));
             rules.forEach(rule -> changes.add(table.appendRule(each.port(), rule)));
@@ -93,89 +99,92 @@ final class SamplingTable {
 
     /** For the family {@code bridge}: flags what the container is sent, and optionally what it sends. */
     List<NftChange> onBridge(boolean includesSent) {
-        add(NftHook.PREROUTING, includesSent ? bothWays(NftRule::builder) : received(NftRule::builder));
+        add(NftHook.PREROUTING, sample(includesSent ? bothWays() : received()));
         return changes;
     }
 
     /** For an IP family in the container. */
     List<NftChange> inContainer() {
-        add(NftHook.PREROUTING, received(NftRule::builder));
-        add(NftHook.OUTPUT, sent(NftRule::builder));
+        add(NftHook.PREROUTING, sample(received()));
+        add(NftHook.OUTPUT, sample(sent()));
         return changes;
     }
 
     /**
-     * For an IP family on the node. A rate limit is the most expensive part of a rule, so packets that another table has
-     * sampled are left out.
+     * For an IP family on the node. Packets that another table has sampled are left out.
      *
      * @param sampledBridge the bridge, if its packets have been sampled
      * @param mayTranslate whether conntrack is in use; a rule that refers to it would otherwise turn it on
      */
     List<NftChange> onNode(Optional<String> sampledBridge, boolean mayTranslate) {
+        // A packet loses its flag when it is encapsulated.
+        add(
+                NftChain.of(TUNNEL),
+                List.of(
+                        flag(protocol(ProbePacket.UDP)
+                                .between(
+                                        PacketField.DESTINATION_PORT,
+                                        FieldValue.be16(traffic.meshPort()),
+                                        FieldValue.be16(traffic.meshPort() + 1),
+                                        true)),
+                        flag(protocol(PacketFlow.ESP))));
         add(
                 NftHook.PREROUTING,
                 Iterables.concat(
-                        sampledBridge
-                                .map(bridge -> received(() -> NftRule.builder().incoming(bridge, false)))
-                                .orElseGet(() -> bothWays(NftRule::builder)),
+                        sample(sampledBridge
+                                .map(bridge -> received().map(rule -> rule.incoming(bridge, false)))
+                                .orElseGet(this::bothWays)),
                         tunnel(PacketField::source)));
         // Only here does a packet of a Service or a masqueraded reply have the addresses of both ends.
+        add(NftChain.of(AFTER_NAT), sample(bothWays()));
         add(
                 NftHook.FORWARD,
                 mayTranslate
-                        ? bothWays(() -> NftRule.builder().anyBit(PacketField.CONNECTION_STATUS, TRANSLATED, true))
+                        ? List.of(NftRule.builder()
+                                .anyBit(PacketField.CONNECTION_STATUS, TRANSLATED, true)
+                                .goTo(AFTER_NAT))
                         : List.of());
-        add(NftHook.OUTPUT, Iterables.concat(bothWays(NftRule::builder), tunnel(PacketField::destination)));
+        add(NftHook.OUTPUT, Iterables.concat(sample(received()), tunnel(PacketField::destination)));
         return changes;
     }
 
-    /** A packet loses its flag when it is encapsulated. */
     private List<NftRule> tunnel(Function<IpVersion, PacketField> peerField) {
         List<InetAddress> peers = traffic.peers().stream()
                 .filter(peer -> NftFamily.of(IpVersion.of(peer)) == family)
                 .toList();
-        return peers.isEmpty()
-                ? List.of()
-                : Stream.of(
-                                protocol(PacketFlow.ESP, true),
-                                protocol(ProbePacket.UDP, true)
-                                        .between(
-                                                PacketField.DESTINATION_PORT,
-                                                FieldValue.be16(traffic.meshPort()),
-                                                FieldValue.be16(traffic.meshPort() + 1),
-                                                true))
-                        .map(rule -> flag(peers.size() == 1 ? with(rule, peerField, peers.get(0)) : rule))
-                        .toList();
-    }
-
-    private List<NftRule> received(Supplier<NftRule.Builder> packets) {
-        return between(packets, PacketField::destination, PacketField::source);
-    }
-
-    private List<NftRule> sent(Supplier<NftRule.Builder> packets) {
-        return between(packets, PacketField::source, PacketField::destination);
-    }
-
-    private List<NftRule> bothWays(Supplier<NftRule.Builder> packets) {
-        return Stream.concat(received(packets).stream(), sent(packets).stream()).toList();
-    }
-
-    private List<NftRule> between(
-            Supplier<NftRule.Builder> packets,
-            Function<IpVersion, PacketField> ownField,
-            Function<IpVersion, PacketField> otherField) {
-        List<NftRule> rules = new ArrayList<>();
-        for (InetAddress own : traffic.addresses()) {
-            IpVersion version = IpVersion.of(own);
-            if ((seesFrames() || family == NftFamily.of(version))
-                    && IpVersion.of(traffic.other().orElse(own)) == version) {
-                NftRule.Builder rule = with(ofVersion(packets.get(), own), ownField, own);
-                rules.add(sample(traffic.other()
-                        .map(other -> with(rule, otherField, other))
-                        .orElse(rule)));
-            }
+        if (peers.isEmpty()) {
+            return List.of();
         }
-        return rules;
+        NftRule.Builder packets =
+                peers.size() == 1 ? with(NftRule.builder(), peerField, peers.get(0)) : NftRule.builder();
+        return List.of(packets.goTo(TUNNEL));
+    }
+
+    private Stream<NftRule.Builder> received() {
+        return between(PacketField::destination, PacketField::source);
+    }
+
+    private Stream<NftRule.Builder> sent() {
+        return between(PacketField::source, PacketField::destination);
+    }
+
+    private Stream<NftRule.Builder> bothWays() {
+        return Stream.concat(received(), sent());
+    }
+
+    private Stream<NftRule.Builder> between(
+            Function<IpVersion, PacketField> ownField, Function<IpVersion, PacketField> otherField) {
+        return traffic.addresses().stream()
+                .filter(own -> seesFrames() || family == NftFamily.of(IpVersion.of(own)))
+                .filter(own -> IpVersion.of(traffic.other().orElse(own)) == IpVersion.of(own))
+                .map(own -> {
+                    NftRule.Builder rule = with(NftRule.builder(), ownField, own);
+                    return ofVersion(
+                            traffic.other()
+                                    .map(other -> with(rule, otherField, other))
+                                    .orElse(rule),
+                            own);
+                });
     }
 
     private boolean seesFrames() {
@@ -195,8 +204,12 @@ final class SamplingTable {
         return rule.equal(PacketField.ETHER_TYPE, FieldValue.be16(etherType), true);
     }
 
-    private static NftRule.Builder protocol(int number, boolean is) {
-        return NftRule.builder().equal(PacketField.PROTOCOL, FieldValue.u8(number), is);
+    private static NftRule.Builder protocol(int number) {
+        return NftRule.builder().equal(PacketField.PROTOCOL, FieldValue.u8(number), true);
+    }
+
+    private List<NftRule> sample(Stream<NftRule.Builder> selections) {
+        return selections.map(this::sample).toList();
     }
 
     private NftRule sample(NftRule.Builder packets) {
@@ -218,6 +231,6 @@ final class SamplingTable {
 
     /** Whether an event of such a table shows that the container has sent or received a watched packet. */
     static boolean showsTraffic(NftTrace.Event event) {
-        return event.chain().equals(SAMPLE);
+        return event.chain().equals(SAMPLE) || event.chain().equals(SAMPLE_TCP);
     }
 }
