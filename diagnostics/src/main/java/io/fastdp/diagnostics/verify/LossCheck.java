@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.verify;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.rpc.RpcClient;
@@ -22,10 +23,15 @@ import java.util.stream.Stream;
  * @param probes the number that was sent in each direction
  * @param directions how many directions were measured
  * @param lossy those that lost a probe, the worst first
- * @param notMeasured the nodes that did not take part, each with the reason. They do not make the run inconclusive, so that the
- *     command can check each step of a rolling upgrade
+ * @param notMeasured the nodes that did not take part, each with the reason
+ * @param failed those of them that make the run inconclusive. The refusal of an earlier release does not, so that the command can check each step of a rolling upgrade
  */
-public record LossCheck(int probes, int directions, List<Direction> lossy, List<String> notMeasured)
+public record LossCheck(
+        int probes,
+        int directions,
+        List<Direction> lossy,
+        List<String> notMeasured,
+        @JsonMember(omitEmpty = true) List<String> failed)
         implements JsonRecord {
     /** Any network loses a packet now and then. This is 1 % of the probes in a small cluster. */
     private static final int MIN_LOST = 4;
@@ -45,18 +51,13 @@ public record LossCheck(int probes, int directions, List<Direction> lossy, List<
             throws IOException {
         var request = new VerifyRpc.Targets(
                 run, nodes.stream().map(node -> node.endpoint().ipv4()).collect(Collectors.joining(" ")));
-        List<String> notMeasured = new ArrayList<>();
-        List<String> senders = Lists.transform(
-                answered(
-                        client.request(VerifyRpc.LOSS_SEND, request, Lists.transform(nodes, Node::peer), timeout),
-                        notMeasured),
-                RpcReply::peer);
-        List<RpcReply<VerifyRpc.Arrivals>> counts = senders.size() < 2
-                ? List.of()
-                : answered(client.request(VerifyRpc.LOSS_COUNT, request, senders, timeout), notMeasured);
+        var sent = client.request(VerifyRpc.LOSS_SEND, request, Lists.transform(nodes, Node::peer), timeout);
+        List<String> senders = Lists.transform(answered(sent), RpcReply::peer);
+        List<RpcReply<VerifyRpc.Arrivals>> counts =
+                senders.size() < 2 ? List.of() : client.request(VerifyRpc.LOSS_COUNT, request, senders, timeout);
         int probes = LossProbes.perTarget(nodes.size());
         List<Direction> all = new ArrayList<>();
-        for (RpcReply<VerifyRpc.Arrivals> to : counts) {
+        for (RpcReply<VerifyRpc.Arrivals> to : answered(counts)) {
             Streams.forEachPair(nodes.stream(), to.answer().arrived().stream(), (from, arrived) -> {
                 if (!from.peer().equals(to.peer())
                         && senders.contains(from.peer())
@@ -72,11 +73,16 @@ public record LossCheck(int probes, int directions, List<Direction> lossy, List<
                         .filter(each -> each.lost() > 0)
                         .sorted(Comparator.comparingInt(each -> -each.lost()))
                         .toList(),
-                notMeasured);
+                refusals(Stream.concat(sent.stream(), counts.stream())),
+                refusals(Stream.concat(sent.stream().filter(RpcReply::isLate), counts.stream())));
     }
 
-    private static <R> List<RpcReply<R>> answered(List<RpcReply<R>> replies, List<String> notMeasured) {
-        replies.forEach(reply -> reply.refusal().ifPresent(why -> notMeasured.add(reply.node() + ": " + why)));
+    private static List<String> refusals(Stream<RpcReply<?>> replies) {
+        return replies.flatMap(reply -> reply.refusal().map(why -> reply.node() + ": " + why).stream())
+                .toList();
+    }
+
+    private static <R> List<RpcReply<R>> answered(List<RpcReply<R>> replies) {
         return replies.stream().filter(reply -> reply.refusal().isEmpty()).toList();
     }
 

@@ -19,14 +19,18 @@ class LossCheckTest {
                     name, name, new VerifyRpc.Endpoint("10.32.0.1", "", false, false, false, Optional.empty())))
             .toList();
 
-    /** The node {@code old} refuses both steps, so none of its probes arrive. */
     private static LossCheck measure(int arrivedAtB, boolean reaches) throws IOException {
+        return measure(arrivedAtB, reaches, RpcResult.Outcome.REFUSED);
+    }
+
+    /** The node {@code old} takes part in neither step, so none of its probes arrive. */
+    private static LossCheck measure(int arrivedAtB, boolean reaches, RpcResult.Outcome ofOld) throws IOException {
         RpcClient client = (kind, arguments, nodes, within) -> Lists.transform(
                 nodes,
                 node -> new RpcResult.Entry(
                         node,
                         node,
-                        node.equals("old") ? RpcResult.Outcome.REFUSED : RpcResult.Outcome.ANSWERED,
+                        node.equals("old") ? ofOld : RpcResult.Outcome.ANSWERED,
                         Optional.empty(),
                         "too old",
                         RpcFormats.parse("{\"arrived\":[" + (node.equals("b") ? arrivedAtB : 400) + ",400,0]}")));
@@ -54,11 +58,20 @@ class LossCheckTest {
         LossCheck check = measure(398, true);
 
         assertThat(check.faults()).isEmpty();
+        assertThat(check.failed()).isEmpty();
         assertThat(check.line()).isEqualTo("Delivery: 798 of 800 probes arrived; not measured on old: too old");
     }
 
     @Test
     void brokenPathIsNotReportedAgain() throws IOException {
         assertThat(measure(0, false).faults()).isEmpty();
+    }
+
+    @Test
+    void timeoutIsNotForgiven() throws IOException {
+        assertThat(measure(400, true, RpcResult.Outcome.LATE).failed())
+                .singleElement()
+                .asString()
+                .startsWith("old: ");
     }
 }

@@ -129,6 +129,7 @@ public final class VerifyCommand {
         progress("measuring loss");
         LossCheck loss = LossCheck.measure(nodes, run, started, reaches(started, table), STEP_TIMEOUT);
         faults.addAll(loss.faults());
+        untested.addAll(loss.failed());
         List<Node> withIpv6 = started.stream()
                 .filter(node -> !node.endpoint().ipv6().isEmpty())
                 .toList();

@@ -22,7 +22,7 @@ class VerifyOutputTest {
                 List.of(new VerifyCommand.DirectPath("a", "b", 6)),
                 new MulticastCheck.Summary(List.of("239.1.1.1"), 3, 2, 1, List.of("b"), List.of()),
                 Set.of("c"),
-                new LossCheck(400, 2, List.of(new LossCheck.Direction("a", "b", 7)), List.of()));
+                new LossCheck(400, 2, List.of(new LossCheck.Direction("a", "b", 7)), List.of(), List.of()));
 
         assertThat(JsonWriter.compact(output)).isEqualTo("""
                 {"faults":["f"],"paths":[{"one":"a","other":"b","micros":420,"mtu":1376}],"paths6":[],\
