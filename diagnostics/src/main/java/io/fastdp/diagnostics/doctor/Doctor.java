@@ -197,6 +197,7 @@ public final class Doctor {
                 .filter(pod -> pod.port().equals(device.port()))
                 .map(PodInterfaceSnapshot::owner)
                 .findFirst();
+        watch.unsupported().forEach(scan::markUnknown);
         return scan.read(DROP_COUNTERS, List.of(), () -> LossFindings.of(watch.losses("this host", names)));
     }
 

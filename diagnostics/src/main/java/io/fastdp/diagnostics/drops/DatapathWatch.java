@@ -39,9 +39,7 @@ final class DatapathWatch {
     private Reading read() throws IOException {
         Map<MacAddress, Long> dropped = new HashMap<>();
         try (OdpClient odp = OdpClient.open(kernel)) {
-            Optional<Datapath> separate = odp.datapaths().get(parts.datapath());
-            Optional<Datapath> datapath =
-                    separate.isPresent() ? separate : odp.datapaths().get(parts.bridge());
+            Optional<Datapath> datapath = parts.findDatapath(odp);
             if (datapath.isPresent()) {
                 for (Flow flow : odp.flows().dump(datapath.get().index())) {
                     flow.match()
@@ -77,7 +75,7 @@ final class DatapathWatch {
         return losses;
     }
 
-    /** Returns whom the container sends to on other nodes. The datapath drops the bridge's copies of local frames on purpose. */
+    /** Returns the container's neighbours on other nodes. The datapath drops the bridge's copies of local frames on purpose. */
     private Map<MacAddress, InetAddress> remoteNeighbours(WatchedTraffic traffic) throws IOException {
         Map<MacAddress, InetAddress> found = new HashMap<>();
         for (ContainerDevice each : traffic.interfaces()) {

@@ -101,6 +101,9 @@ public record DropWatcher(NetlinkKernel kernel, RpcClient peers, ConnectionEnds 
         List<String> lines = new ArrayList<>();
         if (ends.other().isEmpty()) {
             lines.add("the other ends and their nodes; name one to watch it too");
+        } else {
+            lines.add(
+                    "rules that match a Service's address in place of the other end's; omit the other end to watch them");
         }
         if (ends.report().flatMap(AgentReport::ebpf).isPresent()) {
             lines.add("connections in the eBPF cache, which skip the node's firewall; the counters include them");

@@ -57,8 +57,7 @@ public final class DropsRpcHandler implements RpcHandler<DropsRpcHandler.Request
         ContainerDevice container =
                 find(request.container().orElseThrow(() -> new IOException("the request has no valid address")));
         RouterReport router = agent.report().router();
-        Set<InetAddress> peers = router.connectionTo(
-                        router.nextHops().getOrDefault(requester.toString(), requester.toString()))
+        Set<InetAddress> peers = router.connectionTowards(requester.toString())
                 .map(connection -> Set.of(InetAddresses.forString(connection.host())))
                 .orElse(Set.of());
         WatchedTraffic traffic = new WatchedTraffic(

@@ -29,18 +29,25 @@ import java.util.Set;
  * and it can match a watched packet. Use it in one network namespace.
  */
 final class LegacyRuleWatch {
-    private static final List<String> TABLES = List.of("raw", "mangle", "filter", "security");
 
+    /** Lacks the IP versions whose rules could not be listed. */
     private final Map<IpVersion, Map<String, Long>> before = new EnumMap<>(IpVersion.class);
 
     LegacyRuleWatch() throws IOException {
         for (IpVersion version : IpVersion.values()) {
-            IptablesSnapshot.readLegacy(version).ifPresent(rules -> before.put(version, rules.refusals()));
+            read(version).ifPresent(rules -> before.put(version, rules.refusals()));
         }
     }
 
-    boolean isInUse() {
-        return !before.isEmpty();
+    static boolean isInUse() throws IOException {
+        return IptablesSnapshot.hasLegacyTables(IpVersion.IPV4) || IptablesSnapshot.hasLegacyTables(IpVersion.IPV6);
+    }
+
+    /** Returns empty if there are tables that cannot be listed. */
+    private static Optional<IptablesSnapshot> read(IpVersion version) throws IOException {
+        return IptablesSnapshot.hasLegacyTables(version)
+                ? IptablesSnapshot.readLegacy(version)
+                : Optional.of(IptablesSnapshot.parse(""));
     }
 
     DropReport report(
@@ -48,17 +55,23 @@ final class LegacyRuleWatch {
             throws IOException {
         List<Drop> drops = new ArrayList<>();
         List<String> notSeen = new ArrayList<>();
-        for (Map.Entry<IpVersion, Map<String, Long>> each : before.entrySet()) {
-            IptablesSnapshot rules = IptablesSnapshot.readLegacy(each.getKey())
-                    .orElseThrow(() -> new IOException("cannot list the rules of iptables-legacy"));
-            Map<String, Long> grown = ProtocolCounters.increases(each.getValue(), rules.refusals());
+        DropReport unlisted = DropReport.EMPTY;
+        for (IpVersion version : IpVersion.values()) {
+            Map<String, Long> first = before.get(version);
+            IptablesSnapshot rules = read(version).orElse(null);
+            if (first == null || rules == null) {
+                unlisted = DropReport.missing("the rules of iptables-legacy on " + place
+                        + ", because iptables-legacy-save is missing or fails");
+                continue;
+            }
+            Map<String, Long> grown = ProtocolCounters.increases(first, rules.refusals());
             Map<String, PacketFlow> victims = grown.isEmpty()
                     ? Map.of()
                     : victims(
                             kernel,
                             rules,
                             Sets.filter(
-                                    sightings, seen -> IpVersion.of(seen.flow().source()) == each.getKey()));
+                                    sightings, seen -> IpVersion.of(seen.flow().source()) == version));
             grown.forEach((rule, packets) -> {
                 PacketFlow flow = victims.get(rule);
                 if (flow == null) {
@@ -72,7 +85,7 @@ final class LegacyRuleWatch {
                 }
             });
         }
-        return new DropReport(drops, false, true, notSeen);
+        return new DropReport(drops, false, true, notSeen).plus(unlisted);
     }
 
     /** Returns a packet that each rule may refuse. */
@@ -100,7 +113,7 @@ final class LegacyRuleWatch {
             SyntheticPacket packet = new SyntheticPacket(
                     flow.source(), flow.destination(), flow.protocol(), flow.port(), in, out, in.equals(out), own);
             for (String chain : chains(packet)) {
-                TABLES.stream()
+                IptablesEvaluator.FILTERING_TABLES.stream()
                         .flatMap(table -> evaluator.evaluate(table, chain, packet).stream())
                         .forEach(result -> victims.putIfAbsent(result.rule(), flow));
             }

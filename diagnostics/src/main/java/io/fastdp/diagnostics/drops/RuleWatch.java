@@ -15,6 +15,7 @@ import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftTrace;
 import io.fastdp.netlink.nft.RefusedChangeException;
 import io.fastdp.netlink.nft.TableName;
+import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,7 +63,8 @@ final class RuleWatch implements Closeable {
         RuleWatch watch = new RuleWatch(kernel, traffic, node, true);
         return NetlinkCalls.closingOnFailure(watch::close, () -> {
             boolean atPorts = watch.installIfSupported(NftFamily.NETDEV, SamplingTable::atPorts);
-            boolean onBridge = watch.installIfSupported(NftFamily.BRIDGE, table -> table.onBridge(!atPorts));
+            boolean onBridge = watch.isLinuxBridge(bridge)
+                    && watch.installIfSupported(NftFamily.BRIDGE, table -> table.onBridge(!atPorts));
             watch.installForIp(table -> table.onNode(Optional.of(bridge).filter(any -> onBridge), mayTranslate));
             return watch;
         });
@@ -70,14 +72,35 @@ final class RuleWatch implements Closeable {
 
     /** Starts to watch the calling thread's namespace, which is the container's. */
     static RuleWatch inContainer(NetlinkKernel kernel, WatchedTraffic traffic) throws IOException {
+        boolean hasFirewall = hasFirewall(kernel);
         RuleWatch watch = new RuleWatch(kernel, traffic, traffic.name(), false);
         return NetlinkCalls.closingOnFailure(watch::close, () -> {
             // Most containers have no firewall, and every chain costs time.
-            if (watch.legacy.isInUse() || !watch.nft.tables().isEmpty()) {
+            if (hasFirewall) {
                 watch.installForIp(SamplingTable::inContainer);
             }
             return watch;
         });
+    }
+
+    private static boolean hasFirewall(NetlinkKernel kernel) throws IOException {
+        try (NftNetlink nft = NftNetlink.open(kernel)) {
+            return LegacyRuleWatch.isInUse() || !nft.tables().isEmpty();
+        }
+    }
+
+    private boolean isLinuxBridge(String bridge) throws NetlinkException {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
+            if (route.links()
+                    .get(bridge)
+                    .filter(link -> link.isOfKind("bridge"))
+                    .isPresent()) {
+                return true;
+            }
+        }
+        notSeen.add("whether other containers send to " + traffic.name() + ", because " + bridge
+                + " is not a Linux bridge");
+        return false;
     }
 
     private void installForIp(Function<SamplingTable, List<NftChange>> chains) throws NetlinkException {
@@ -119,6 +142,10 @@ final class RuleWatch implements Closeable {
 
     /** Must be called in the watched namespace. */
     DropReport report() throws IOException {
+        if (!isNode && tables.isEmpty() && hasFirewall(kernel)) {
+            return DropReport.missing(
+                    "the firewall of " + place + ", which has just been set up; run the command again");
+        }
         boolean sampled = trace.hasLostEvents() || tally.isFull();
         for (TableName table : tables) {
             sampled |= nft.counters(table).stream().anyMatch(counter -> counter.packets() > 0);

@@ -4,12 +4,14 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.fastdp.diagnostics.loss.LossCause;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.PolicyDropChains;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftTrace;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.netlink.route.LinkIndex;
+import java.net.Inet6Address;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -108,7 +110,10 @@ final class TraceTally {
                 .findFirst();
         if (own.isEmpty()) {
             boolean isHostsCopy = isNode && flow.isFlooded() && flow.protocol() != EtherTypes.ARP && !seen.hasOutput();
-            return isHostsCopy || flow.source().isLinkLocalAddress() ? Optional.empty() : Optional.of(plain);
+            // Many firewalls drop the packets that IPv6 sends unasked.
+            boolean isAutoconfiguration =
+                    flow.source() instanceof Inet6Address && flow.source().isLinkLocalAddress() && flow.port() == 0;
+            return isHostsCopy || isAutoconfiguration ? Optional.empty() : Optional.of(plain);
         }
         return switch (own.get()) {
             case REFLECTED, PROBES, MULTICAST, EBPF -> Optional.empty();
@@ -125,8 +130,8 @@ final class TraceTally {
 
     private static LossCause ofPolicy(String chain) {
         return switch (chain) {
-            case "refuse-source" -> LossCause.FORGED_SOURCE;
-            case "refuse-stray", "reset-stray" -> LossCause.UNTRACKED_PACKET;
+            case PolicyDropChains.FORGED_SOURCE -> LossCause.FORGED_SOURCE;
+            case PolicyDropChains.STRAY, PolicyDropChains.RESET_STRAY -> LossCause.UNTRACKED_PACKET;
             default -> LossCause.NETWORK_POLICY;
         };
     }

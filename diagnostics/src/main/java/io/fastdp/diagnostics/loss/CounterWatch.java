@@ -10,6 +10,7 @@ import io.fastdp.netlink.route.Link;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +27,8 @@ import java.util.stream.Collectors;
  */
 public final class CounterWatch {
     private final NetlinkKernel kernel;
-    private final Set<String> notSeen = new LinkedHashSet<>();
+    private final Map<String, String> unsupported = new LinkedHashMap<>();
+    private final Set<String> gonePorts = new LinkedHashSet<>();
     private final Reading node;
     private final Map<List<ContainerDevice>, Reading> containers = new LinkedHashMap<>();
 
@@ -45,7 +47,7 @@ public final class CounterWatch {
     }
 
     private Reading readNode() throws IOException {
-        return new Reading(NamespaceCounters.ofNode(kernel, notSeen::add), DeviceDrops.read(kernel));
+        return new Reading(NamespaceCounters.ofNode(kernel, unsupported::put), DeviceDrops.read(kernel));
     }
 
     private Reading readContainer() throws IOException {
@@ -61,7 +63,7 @@ public final class CounterWatch {
             if (!e.is(Errno.ENOENT, Errno.ESRCH, Errno.EINVAL)) {
                 throw e;
             }
-            notSeen.add("the counters of the container behind " + container.port() + ", which has gone");
+            gonePorts.add(container.port());
             return Optional.empty();
         }
         try (namespace) {
@@ -126,8 +128,16 @@ public final class CounterWatch {
         return losses;
     }
 
+    /** Returns the kinds of counters that this kernel lacks, each with the reason. */
+    public Map<String, String> unsupported() {
+        return Collections.unmodifiableMap(unsupported);
+    }
+
     /** Says which counters could not be read, and why. */
     public List<String> notSeen() {
-        return List.copyOf(notSeen);
+        List<String> lines = new ArrayList<>();
+        unsupported.forEach((what, why) -> lines.add(what + ", because " + why));
+        gonePorts.forEach(port -> lines.add("the counters of the container behind " + port + ", which has gone"));
+        return lines;
     }
 }

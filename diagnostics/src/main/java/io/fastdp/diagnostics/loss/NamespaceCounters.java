@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -63,13 +63,13 @@ record NamespaceCounters(Map<Key, Long> values) {
     /**
      * Reads the calling thread's namespace, which is the node's.
      *
-     * @param notSeen is told about counters that this kernel lacks
+     * @param notSeen receives the name of each kind of counter that this kernel lacks, and the reason
      */
-    static NamespaceCounters ofNode(NetlinkKernel kernel, Consumer<String> notSeen) throws IOException {
+    static NamespaceCounters ofNode(NetlinkKernel kernel, BiConsumer<String, String> notSeen) throws IOException {
         Map<String, Long> all = new HashMap<>(ProtocolCounters.read());
         all.putAll(ProtocolCounters.readShared());
         if (!all.containsKey("XfrmInNoStates")) {
-            notSeen.accept("drops by IPsec, because the kernel lacks CONFIG_XFRM_STATISTICS");
+            notSeen.accept("drops by IPsec", "the kernel lacks CONFIG_XFRM_STATISTICS");
         }
         Map<Key, Long> values = select(ON_NODE, all);
         // Without this check, the request would load conntrack.
@@ -82,7 +82,7 @@ record NamespaceCounters(Map<Key, Long> values) {
                 if (!NftErrors.isUnsupported(e)) {
                     throw e;
                 }
-                notSeen.accept("drops by conntrack, because the kernel lacks nf_conntrack_netlink");
+                notSeen.accept("drops by conntrack", "the kernel lacks nf_conntrack_netlink");
             }
         }
         return new NamespaceCounters(values);

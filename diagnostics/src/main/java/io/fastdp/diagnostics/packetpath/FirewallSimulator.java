@@ -367,7 +367,7 @@ public final class FirewallSimulator {
 
     private List<Refusal> ofLegacy(Hook hook, SyntheticPacket packet) {
         List<Refusal> found = new ArrayList<>();
-        for (String table : List.of("raw", "mangle", "filter", "security")) {
+        for (String table : IptablesEvaluator.FILTERING_TABLES) {
             List<IptablesEvaluator.Result> ends = legacy.evaluate(table, hook.name(), packet);
             ends.stream()
                     .filter(end -> end.verdict() == Verdict.REFUSED)

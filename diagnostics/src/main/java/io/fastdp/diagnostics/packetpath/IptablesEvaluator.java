@@ -15,6 +15,9 @@ import java.util.Optional;
  * packet must pass both. Immutable.
  */
 public final class IptablesEvaluator {
+    /** The tables in which a rule can drop a packet, in the kernel's order. */
+    public static final List<String> FILTERING_TABLES = List.of("raw", "mangle", "filter", "security");
+
     private static final Result ACCEPTED_BY_POLICY = new Result(Verdict.ACCEPTED, "", Optional.empty());
 
     private final List<IptablesSnapshot> flavours;

@@ -197,6 +197,11 @@ public record RouterReport(
         return macs.stream().filter(each -> each.mac().equals(mac.toString())).findFirst();
     }
 
+    /** The live connection on which frames for this peer leave, which may lead to a relay. */
+    public Optional<ConnectionReport> connectionTowards(String peer) {
+        return connectionTo(nextHops().getOrDefault(peer, peer));
+    }
+
     /** The live connection to the peer with this name. */
     public Optional<ConnectionReport> connectionTo(String peer) {
         return connections.stream()

@@ -267,8 +267,7 @@ final class AgentQueries {
                 owner.get().nickName().isEmpty()
                         ? current.orElseThrow().unreachableNodes().getOrDefault(name, name)
                         : owner.get().nickName());
-        Optional<ConnectionReport> connection =
-                router.connectionTo(router.nextHops().getOrDefault(name, name));
+        Optional<ConnectionReport> connection = router.connectionTowards(name);
         // Without a connection, frames to a held peer still use the fast datapath.
         String address = connection
                 .map(ConnectionReport::address)

@@ -51,7 +51,7 @@ record ClosedPort(List<InetAddress> addresses, List<Integer> ports) implements J
                 ? "no other either"
                 : Abridged.join(Lists.transform(ports, context.question()::portText), MAX_LISTED);
         return "no program listens at that port: "
-                + (context.isForService() ? "the Service's targetPort is " + port + ", and " : "") + container
+                + (context.isForService() ? forwardedPort(context) + " is " + port + ", and " : "") + container
                 + " listens on " + open;
     }
 
@@ -63,7 +63,12 @@ record ClosedPort(List<InetAddress> addresses, List<Integer> ports) implements J
             return "start the server, or read its log";
         }
         return context.isForService()
-                ? "correct the Service's targetPort, or the server's port"
+                ? "correct " + forwardedPort(context) + ", or the server's port"
                 : "use the port on which the server listens";
+    }
+
+    /** The agent evaluates policies only on Kubernetes. Elsewhere, the translation may be that of a published port. */
+    private static String forwardedPort(TraceContext context) {
+        return context.policies().known() ? "the Service's targetPort" : "the target port";
     }
 }

@@ -29,7 +29,7 @@ record MeshHop(
 
     /** Returns the next hop from the reporting node to a peer, or empty if it has no route. */
     static Optional<MeshHop> of(RouterReport router, String peer) {
-        return router.connectionTo(router.nextHops().getOrDefault(peer, peer))
+        return router.connectionTowards(peer)
                 .map(connection -> new MeshHop(
                         connection.peer().orElseThrow().name(),
                         LogMessageFormatter.singleLine(

@@ -72,7 +72,12 @@ final class ProbeLossReader {
         } catch (IOException e) {
             error = Optional.of(String.valueOf(e.getMessage()));
         }
-        return new ProbeLosses(atDestination, elsewhere, closed, error);
+        return new ProbeLosses(
+                atDestination,
+                elsewhere,
+                closed,
+                error.or(() ->
+                        watch.flatMap(counters -> counters.notSeen().stream().findFirst())));
     }
 
     private static Optional<String> nameOf(ContainerDevice pod, TraceContext context) {

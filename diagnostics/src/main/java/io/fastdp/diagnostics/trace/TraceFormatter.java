@@ -160,7 +160,7 @@ public final class TraceFormatter {
                 .skip(trace.suspectedLoss().isPresent() ? 1 : 0)
                 .limit(MAX_REMARKED_LOSSES)
                 .forEach(loss -> lines.add("Meanwhile, " + loss.what() + "."));
-        trace.losses().error().ifPresent(why -> lines.add("The kernel's drop counters are not seen: " + why));
+        trace.losses().error().ifPresent(why -> lines.add("Some of the kernel's drop counters are not seen: " + why));
         return Lists.transform(lines, LogMessageFormatter::singleLine);
     }
 

@@ -92,4 +92,11 @@ class TraceTallyTest {
 
         assertThat(tally.drops()).isEmpty();
     }
+
+    @Test
+    void replyOfNodeLocalDnsCounts() {
+        flagAndDrop(THEIRS, "169.254.20.10", WEB, 40_000);
+
+        assertThat(tally.drops()).hasSize(1);
+    }
 }

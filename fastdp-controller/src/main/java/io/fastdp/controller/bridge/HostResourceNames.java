@@ -4,7 +4,11 @@ import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.odp.Datapath;
+import io.fastdp.odp.OdpClient;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The configured names of an agent's resources on its host: bridge, datapath and state files. Immutable.
@@ -28,5 +32,11 @@ public record HostResourceNames(
         // Not as a path, which would lose the slash at the end of a prefix that is a folder.
         String absolute = Path.of(prefix).isAbsolute() ? prefix : Path.of("").toAbsolutePath() + "/" + prefix;
         return new HostResourceNames(names.bridge(), names.datapathName(), absolute);
+    }
+
+    /** Looks up the openvswitch datapath. Without a separate one, the bridge itself may be a datapath. */
+    public Optional<Datapath> findDatapath(OdpClient odp) throws NetlinkException {
+        Optional<Datapath> separate = odp.datapaths().get(datapath);
+        return separate.isPresent() ? separate : odp.datapaths().get(bridge);
     }
 }

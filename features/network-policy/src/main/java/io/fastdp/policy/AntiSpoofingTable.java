@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.firewall.table.PolicyDropChains;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
@@ -46,7 +47,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
     private static final String UNROUTED = "unrouted6";
     private static final String FROM_POD = "from-pod";
     private static final String BETWEEN = "between-pods";
-    private static final String REFUSE = "refuse-source";
+    private static final String REFUSE = PolicyDropChains.FORGED_SOURCE;
 
     /**
      * The table of the family {@code bridge}.

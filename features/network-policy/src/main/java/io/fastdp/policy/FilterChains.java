@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.firewall.table.PolicyDropChains;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -39,7 +40,7 @@ record FilterChains(CompilerSettings settings) {
     static final String KNOWN_SOURCES = "egress-known";
 
     /** Counts and drops packets that belong to no connection and cannot start one. */
-    private static final String STRAY = "refuse-stray";
+    private static final String STRAY = PolicyDropChains.STRAY;
 
     /** For connections that a rule allows to a pod. */
     private static final String ALLOWED = "allowed";
@@ -48,7 +49,7 @@ record FilterChains(CompilerSettings settings) {
      * For non-SYN packets of TCP connections that the kernel no longer tracks. The sender gets a reset instead of a
      * timeout.
      */
-    private static final String RESET = "reset-stray";
+    private static final String RESET = PolicyDropChains.RESET_STRAY;
 
     private static final String GROUPS = "groups";
     private static final String SELVES = "selves";

@@ -52,9 +52,14 @@ public final class IptablesSnapshot {
         return new IptablesSnapshot(listing);
     }
 
-    /** Runs {@code iptables-legacy-save} or its IPv6 variant. Returns empty if the host does not use these tables. */
+    /** Whether the calling thread's network namespace has tables of iptables-legacy. */
+    public static boolean hasLegacyTables(IpVersion version) throws IOException {
+        return !Iptables.legacyTablesInUse(version).isEmpty();
+    }
+
+    /** Runs {@code iptables-legacy-save} or its IPv6 variant. Returns empty if there are no such tables, or it cannot list them. */
     public static Optional<IptablesSnapshot> readLegacy(IpVersion version) throws IOException {
-        return Iptables.legacyTablesInUse(version).isEmpty() ? Optional.empty() : read(Flavour.LEGACY, version);
+        return hasLegacyTables(version) ? read(Flavour.LEGACY, version) : Optional.empty();
     }
 
     /** Runs {@code iptables-nft-save} or its IPv6 variant. Returns empty if the host does not have it. */

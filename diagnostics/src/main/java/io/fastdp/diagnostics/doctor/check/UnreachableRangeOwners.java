@@ -1,6 +1,8 @@
 package io.fastdp.diagnostics.doctor.check;
 
 import com.google.common.net.HostAndPort;
+import io.fastdp.base.log.Problem;
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.Finding.Severity;
 import io.fastdp.diagnostics.doctor.reading.AgentSnapshot;
@@ -47,7 +49,7 @@ final class UnreachableRangeOwners {
                                         + ") is unreachable and owns " + owner.getValue()
                                         + " addresses, which cannot be allocated",
                                 advice(owner.getKey(), lastHosts, unanswered))
-                        .aboutPeer(owner.getKey()))
+                        .identifiedBy(new Problem.Key(ProblemCode.IPAM_OWNER_UNREACHABLE, owner.getKey())))
                 .toList();
     }
 

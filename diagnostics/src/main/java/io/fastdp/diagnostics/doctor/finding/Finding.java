@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param evidence the observations behind it, one per line
  * @param repair the arguments of a command that repairs it and is safe to run; empty if there is none
  * @param identity replaces the text as the {@link #key}, if the text has changing counts; not sent to other nodes
+ * @param isAboutPeer whether it says that another node is unreachable, so that the node which found it is only a witness
  */
 public record Finding(
         Severity severity,
@@ -29,7 +30,8 @@ public record Finding(
         String advice,
         List<String> evidence,
         List<String> repair,
-        Optional<Problem.Key> identity) {
+        Optional<Problem.Key> identity,
+        boolean isAboutPeer) {
     private static final int MAX_LENGTH = 500;
     /** The maximum number of list elements accepted from another node. */
     private static final int MAX_TEXTS = 20;
@@ -60,7 +62,7 @@ public record Finding(
             String advice,
             List<String> evidence,
             List<String> repair) {
-        this(severity, what, since, advice, evidence, repair, Optional.empty());
+        this(severity, what, since, advice, evidence, repair, Optional.empty(), false);
     }
 
     public static Finding of(Severity severity, String what, String advice, String... evidence) {
@@ -82,7 +84,7 @@ public record Finding(
     }
 
     public Finding identifiedBy(Problem.Key key) {
-        return new Finding(severity, what, since, advice, evidence, repair, Optional.of(key));
+        return new Finding(severity, what, since, advice, evidence, repair, Optional.of(key), isAboutPeer(key));
     }
 
     public Finding about(String subject) {
@@ -90,19 +92,13 @@ public record Finding(
     }
 
     public Finding repairedBy(String... command) {
-        return new Finding(severity, what, since, advice, evidence, Arrays.asList(command), identity);
+        return new Finding(severity, what, since, advice, evidence, Arrays.asList(command), identity, isAboutPeer);
     }
 
-    /** Whether it says that another node is unreachable, so that the node which found it is only a witness. */
-    public boolean isAboutPeer() {
-        return identity.filter(key -> key.code() == ProblemCode.IPAM_OWNER_UNREACHABLE
-                        || (key.code() instanceof ConnectionFailure failure
-                                && (failure.isDialFailure() || failure == ConnectionFailure.TIMEOUT)))
-                .isPresent();
-    }
-
-    public Finding aboutPeer(String peer) {
-        return identifiedBy(new Problem.Key(ProblemCode.IPAM_OWNER_UNREACHABLE, peer));
+    private static boolean isAboutPeer(Problem.Key key) {
+        return key.code() == ProblemCode.IPAM_OWNER_UNREACHABLE
+                || (key.code() instanceof ConnectionFailure failure
+                        && (failure.isDialFailure() || failure == ConnectionFailure.TIMEOUT));
     }
 
     public Plain withoutMarkup() {
@@ -123,8 +119,15 @@ public record Finding(
         public Optional<Finding> toFinding() {
             return what.isBlank()
                     ? Optional.empty()
-                    : Optional.of(new Finding(severity, what, since, toDo, limited(evidence), limited(repair)))
-                            .map(read -> aboutPeer ? read.aboutPeer(what) : read);
+                    : Optional.of(new Finding(
+                            severity,
+                            what,
+                            since,
+                            toDo,
+                            limited(evidence),
+                            limited(repair),
+                            Optional.empty(),
+                            aboutPeer));
         }
     }
 

@@ -83,10 +83,7 @@ public final class DeviceReader {
             Optional<Set<String>> vports = Optional.empty();
             long flows = 0;
             try (OdpClient odp = OdpClient.open(kernel)) {
-                Optional<Datapath> separate = odp.datapaths().get(parts.datapath());
-                // Without a separate datapath, the bridge itself may be one.
-                Optional<Datapath> datapath =
-                        separate.isPresent() ? separate : odp.datapaths().get(parts.bridge());
+                Optional<Datapath> datapath = parts.findDatapath(odp);
                 if (datapath.isPresent()) {
                     flows = datapath.get().stats().flows();
                     vports = Optional.of(odp.vports().list(datapath.get().index()).stream()

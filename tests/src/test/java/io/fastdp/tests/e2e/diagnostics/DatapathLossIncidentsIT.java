@@ -105,4 +105,12 @@ class DatapathLossIncidentsIT extends IncidentFixture {
 
         assertOnlyCause(scene.drops(), "the conntrack table of .* is full");
     }
+
+    @Test
+    void packetsArriveTwice() throws IOException {
+        scene.fault("node01 tc qdisc add dev eth0 root netem duplicate 100%", "node01 tc qdisc delete dev eth0 root");
+        scene.traffic.send(SOUND, 100);
+
+        assertOnlyCause(scene.drops(), "IPsec on node02 drops packets that arrive twice");
+    }
 }

@@ -15,7 +15,11 @@ abstract class IncidentFixture {
 
     @BeforeAll
     void startNodes() throws IOException {
-        stage = new IncidentStage();
+        stage = newStage();
+    }
+
+    IncidentStage newStage() throws IOException {
+        return new IncidentStage();
     }
 
     @BeforeEach

@@ -3,9 +3,11 @@ package io.fastdp.tests.e2e.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.traffic.SteadyTraffic;
@@ -21,7 +23,7 @@ final class IncidentStage implements AutoCloseable {
     final KubernetesNode second = new KubernetesNode(first);
     private int scenes;
 
-    IncidentStage() throws IOException {
+    IncidentStage(String... moreVariables) throws IOException {
         // A kernel without ESP keeps its VXLAN devices only if the nodes trust their network.
         String[] variables = Environment.encrypts()
                 ? new String[0]
@@ -29,7 +31,7 @@ final class IncidentStage implements AutoCloseable {
         first.allow("unused", "unused");
         for (KubernetesNode each : List.of(first, second)) {
             each.node().enableForwarding();
-            each.launch(variables);
+            each.launch(ObjectArrays.concat(variables, moreVariables, String.class));
         }
         first.awaitEnforced();
         second.awaitEnforced();
@@ -91,6 +93,24 @@ final class IncidentStage implements AutoCloseable {
                             new String[] {"drops", client.toString(), server.address(), "--time=2s"},
                             more,
                             String.class));
+        }
+
+        /** Starts a watch that lasts until it is interrupted. */
+        RunningCommand startDrops() {
+            RunningCommand drops = first.node()
+                    .start(
+                            "drops",
+                            Environment.program().toString(),
+                            "drops",
+                            client.toString(),
+                            server.address(),
+                            "--time=1h");
+            Await.until(
+                    "the watch",
+                    Lab.COMMAND_LIMIT,
+                    drops::tail,
+                    () -> drops.errors().contains("watching"));
+            return drops;
         }
 
         CommandResult trace(String destination, String protocol, int port) {

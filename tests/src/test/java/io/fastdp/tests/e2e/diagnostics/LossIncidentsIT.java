@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
-import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
@@ -59,15 +58,7 @@ class LossIncidentsIT extends IncidentFixture {
     @Test
     void killedCommandLeavesNoTable() {
         Supplier<String> tables = () -> scene.shell("node01 nft list tables; node02 nft list tables");
-        try (RunningCommand drops = stage.first
-                .node()
-                .start(
-                        "drops",
-                        Environment.program().toString(),
-                        "drops",
-                        scene.client.toString(),
-                        scene.server.address(),
-                        "--time=1h")) {
+        try (RunningCommand drops = scene.startDrops()) {
             Await.until(
                     "tables on both nodes",
                     Lab.COMMAND_LIMIT,
