@@ -88,11 +88,11 @@ public final class Node {
     /**
      * Runs a client command in this JVM, which saves the seconds that a new process takes in user-mode Linux. The
      * program's own time limits do not grow on the slow processor of a guest, where a first use can exceed them. There, and only
-     * there, a command that reports such a timeout is repeated up to twice, or more often under emulation.
+     * there, a command that reports such a timeout is repeated up to twice.
      */
     public CommandResult fastdp(String... arguments) {
         CommandResult result = runInThisJvm(arguments);
-        for (int retry = 0; retry < 2 * Await.SLOWNESS && Environment.isGuest() && result.ranOutOfTime(); retry++) {
+        for (int retry = 0; retry < 2 && Environment.isGuest() && result.ranOutOfTime(); retry++) {
             System.out.println("repeating " + result);
             result = runInThisJvm(arguments);
         }

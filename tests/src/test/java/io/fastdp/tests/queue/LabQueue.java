@@ -60,8 +60,7 @@ final class LabQueue {
     private void collect(RunningLab lab) throws IOException {
         boolean ended = !lab.process().isAlive();
         while (!lab.unfinished().isEmpty()) {
-            Optional<UnitResult> result =
-                    UnitResult.read(lab.unfinished().element().directory(reports));
+            Optional<UnitResult> result = lab.nextResult(reports);
             if (result.isEmpty()) {
                 break;
             }

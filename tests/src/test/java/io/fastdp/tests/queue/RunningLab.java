@@ -1,6 +1,8 @@
 package io.fastdp.tests.queue;
 
+import com.google.common.base.Stopwatch;
 import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.run.Need;
 import java.io.File;
 import java.io.IOException;
@@ -13,14 +15,16 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * A process of {@code scripts/lab} that runs units with one setting.
  *
  * @param unfinished the units without a result, in the order in which they run
+ * @param current measures the time of the first of them
  */
-record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished, Path log) {
+record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished, Path log, Stopwatch current) {
     private static final Duration TIMEOUT = Duration.ofHours(4);
 
     static RunningLab start(List<Unit> units, Admission.Place place, Provisions provisions, Path reports)
@@ -49,6 +53,23 @@ record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished
         variables.put("FASTDP_E2E_CONFIGURATION", setting.configuration().toString());
         variables.put(Environment.SCOPE_VARIABLE, setting.scope().toString());
         setting.seed().ifPresent(seed -> variables.put("FASTDP_E2E_SEED", String.valueOf(seed)));
-        return new RunningLab(builder.start(), place, new ArrayDeque<>(units), log);
+        return new RunningLab(builder.start(), place, new ArrayDeque<>(units), log, Stopwatch.createStarted());
+    }
+
+    /** Returns the result of the first unfinished unit once it has one. The caller then removes that unit. */
+    Optional<UnitResult> nextResult(Path reports) throws IOException {
+        Path directory = unfinished.element().directory(reports);
+        Optional<UnitResult> result = UnitResult.read(directory);
+        if (result.isEmpty() || !Set.of(LabKernel.QEMU, LabKernel.NEWEST).contains(place.kernel())) {
+            return result;
+        }
+        // The clock of an emulated guest runs slower than this machine's.
+        UnitResult timed = new UnitResult(
+                result.get().status(),
+                current.elapsed().toMillis() / 1e3,
+                result.get().remark());
+        current.reset().start();
+        timed.write(directory);
+        return Optional.of(timed);
     }
 }

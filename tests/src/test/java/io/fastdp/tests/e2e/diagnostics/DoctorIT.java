@@ -6,7 +6,6 @@ import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.DoctorRuns;
-import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
@@ -180,9 +179,7 @@ class DoctorIT {
                 "--host-root=" + node.lab().directory("host"),
                 "--db-prefix=" + node.lab().directory(node.name()).resolve("weave")));
         command.addAll(List.of(more));
-        if (Environment.isEmulated()) {
-            command.add("--timeout=2m");
-        }
+
         CommandResult outcome = node.fastdp(command.toArray(String[]::new));
         assertThat(outcome.status()).as(outcome::toString).isLessThan(2);
         return DoctorRuns.findings(outcome);
