@@ -153,6 +153,9 @@ final class RuleWatch implements Closeable {
         if (sampled) {
             notSeen.add("rare drops by firewall rules, because only a sample of this much traffic is traced");
         }
+        if (tally.sawOtherProtocols()) {
+            notSeen.add("rules for those frames of " + traffic.name() + " that are neither IP nor ARP");
+        }
         List<Drop> drops = new ArrayList<>();
         tally.drops().forEach((rule, count) -> {
             boolean isTunnel = rule.cause() == LossCause.TUNNEL_RULE;

@@ -24,6 +24,7 @@ final class TraceTally {
     private static final int MAX_PACKETS = 1024;
     private static final int MAX_RULES = 16;
     private static final int MAX_SIGHTINGS = 512;
+    private static final Set<Integer> KNOWN_TYPES = Set.of(EtherTypes.IPV4, EtherTypes.IPV6, EtherTypes.ARP);
 
     private final String ownTable;
     private final WatchedTraffic traffic;
@@ -38,6 +39,7 @@ final class TraceTally {
     private final Map<DroppingRule, Count> drops = new LinkedHashMap<>();
     private final Set<Sighting> sightings = new LinkedHashSet<>();
     private boolean sawTraffic;
+    private boolean sawOtherProtocols;
     private boolean isFull;
 
     /** @param isFlagged whether this command has flagged it; other programs may use the trace at the same time */
@@ -59,8 +61,8 @@ final class TraceTally {
     void add(NftTrace.Event event) {
         boolean isOwn = event.table().name().equals(ownTable);
         event.packet()
-                .ifPresent(packet -> PacketFlow.parse(packet.network(), packet.transport())
-                        .ifPresent(flow -> remember(event, packet, flow, isOwn)));
+                .ifPresent(packet -> flowOf(packet)
+                        .ifPresentOrElse(flow -> remember(event, packet, flow, isOwn), () -> skip(event, isOwn)));
         Seen seen = packets.getIfPresent(event.packetId());
         if (seen == null || !(isOwn || event.drops()) || !isWatched(seen)) {
             return;
@@ -74,6 +76,19 @@ final class TraceTally {
                     .ifPresent(cause ->
                             count(new DroppingRule(cause, event.table(), event.chain(), event.handle()), seen.flow()));
         }
+    }
+
+    /** The payload of another protocol may look like an IP header. */
+    private static Optional<PacketFlow> flowOf(NftTrace.Packet packet) {
+        return packet.etherType().stream().allMatch(KNOWN_TYPES::contains)
+                ? PacketFlow.parse(packet.network(), packet.transport())
+                : Optional.empty();
+    }
+
+    /** The kernel reuses the ids of packets. */
+    private void skip(NftTrace.Event event, boolean isOwn) {
+        packets.invalidate(event.packetId());
+        sawOtherProtocols |= isOwn;
     }
 
     private void remember(NftTrace.Event event, NftTrace.Packet packet, PacketFlow flow, boolean isOwn) {
@@ -146,6 +161,11 @@ final class TraceTally {
 
     boolean sawTraffic() {
         return sawTraffic;
+    }
+
+    /** Whether frames were left out because they are neither IP nor ARP. */
+    boolean sawOtherProtocols() {
+        return sawOtherProtocols;
     }
 
     /** Whether the drops of further rules were left out. */

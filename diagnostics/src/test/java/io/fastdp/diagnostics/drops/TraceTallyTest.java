@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +49,8 @@ class TraceTallyTest {
         ByteBuffer octets = ByteBuffer.wrap(
                 new ProbePacket(InetAddresses.forString(from), InetAddresses.forString(to), ProbePacket.UDP, 1, port, 0)
                         .octets());
-        return Optional.of(new NftTrace.Packet(octets, octets.slice(20, 8), Optional.empty(), Optional.empty()));
+        return Optional.of(new NftTrace.Packet(
+                OptionalInt.empty(), octets, octets.slice(20, 8), Optional.empty(), Optional.empty()));
     }
 
     private void flagAndDrop(TableName table, String from, String to, int port) {
@@ -98,5 +100,19 @@ class TraceTallyTest {
         flagAndDrop(THEIRS, "169.254.20.10", WEB, 40_000);
 
         assertThat(tally.drops()).hasSize(1);
+    }
+
+    @Test
+    void frameOfAnotherProtocolIsNotTakenForIp() {
+        Optional<NftTrace.Packet> datagram = datagram(WEB, "10.32.0.2", 53);
+        Optional<NftTrace.Packet> frame = datagram.map(
+                ip -> new NftTrace.Packet(OptionalInt.of(0x88b5), ip.network(), ip.transport(), ip.in(), ip.out()));
+
+        tally.add(new NftTrace.Event(1, OWN, "port", 1, false, datagram));
+        tally.add(new NftTrace.Event(1, OWN, "port", 1, false, frame));
+        tally.add(new NftTrace.Event(1, THEIRS, "c", 7, true, Optional.empty()));
+
+        assertThat(tally.drops()).isEmpty();
+        assertThat(tally.sawOtherProtocols()).isTrue();
     }
 }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Receives the nftables trace of one network namespace: an event for each rule that matches a packet which any program has
@@ -25,6 +26,7 @@ public final class NftTrace implements Closeable {
     private static final int RULE_HANDLE = 3;
     private static final int VERDICT = 5;
     private static final int ID = 6;
+    private static final int LINK_HEADER = 7;
     private static final int NETWORK_HEADER = 8;
     private static final int TRANSPORT_HEADER = 9;
     private static final int IIF = 10;
@@ -51,9 +53,15 @@ public final class NftTrace implements Closeable {
     /**
      * The beginning of a packet's headers, and its devices as far as the hook knows them.
      *
+     * @param etherType that of a frame in a table of the family {@code bridge} or {@code netdev}, if the kernel reports it
      * @param transport empty for ARP and for later fragments
      */
-    public record Packet(ByteBuffer network, ByteBuffer transport, Optional<LinkIndex> in, Optional<LinkIndex> out) {}
+    public record Packet(
+            OptionalInt etherType,
+            ByteBuffer network,
+            ByteBuffer transport,
+            Optional<LinkIndex> in,
+            Optional<LinkIndex> out) {}
 
     private NftTrace(NetlinkSubscription subscription) {
         this.subscription = subscription;
@@ -89,6 +97,7 @@ public final class NftTrace implements Closeable {
         int verdict = Nft.NF_ACCEPT;
         ByteBuffer network = ByteBuffer.allocate(0);
         ByteBuffer transport = network;
+        OptionalInt etherType = OptionalInt.empty();
         Optional<LinkIndex> in = Optional.empty();
         Optional<LinkIndex> out = Optional.empty();
         AttributeReader from = NetfilterMessage.attributes(message.payload());
@@ -100,6 +109,7 @@ public final class NftTrace implements Closeable {
                 case VERDICT -> verdict = NftVerdict.read(from.nested()).code();
                 case POLICY -> verdict = from.be32();
                 case ID -> id = from.be32();
+                case LINK_HEADER -> etherType = etherType(family.get(), ByteBuffer.wrap(from.bytes()));
                 case NETWORK_HEADER -> network = ByteBuffer.wrap(from.bytes());
                 case TRANSPORT_HEADER -> transport = ByteBuffer.wrap(from.bytes());
                 case IIF -> in = Optional.of(new LinkIndex(from.be32()));
@@ -113,7 +123,16 @@ public final class NftTrace implements Closeable {
                 chain,
                 handle,
                 (verdict & VERDICT_MASK) == Nft.NF_DROP,
-                network.hasRemaining() ? Optional.of(new Packet(network, transport, in, out)) : Optional.empty()));
+                network.hasRemaining()
+                        ? Optional.of(new Packet(etherType, network, transport, in, out))
+                        : Optional.empty()));
+    }
+
+    /** The type ends the header, also if that has a VLAN tag. */
+    private static OptionalInt etherType(NftFamily family, ByteBuffer header) {
+        return (family == NftFamily.BRIDGE || family == NftFamily.NETDEV) && header.limit() >= Short.BYTES
+                ? OptionalInt.of(header.getChar(header.limit() - Short.BYTES))
+                : OptionalInt.empty();
     }
 
     @Override
