@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.lookup;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.text.Abridged;
@@ -30,13 +31,18 @@ public final class ContainerDirectory {
     private final DockerContainers docker;
     private final AgentNameLookup agent;
     private final Peers peers;
+    private Optional<String> peersError = Optional.empty();
 
     /** Looks names up on the other nodes. */
     public interface Peers {
         Peers NONE = text -> List.of();
 
-        /** The containers that other nodes know by a name. */
-        List<ContainerMatch> find(String text);
+        /**
+         * The containers that other nodes know by a name.
+         *
+         * @throws IOException if none was found, but a node has not responded
+         */
+        List<ContainerMatch> find(String text) throws IOException;
     }
 
     public ContainerDirectory(DockerContainers docker, AgentNameLookup agent, Peers peers) {
@@ -74,7 +80,7 @@ public final class ContainerDirectory {
                                         .toList(),
                         () -> byId(text, all),
                         () -> ofDns(text, all),
-                        () -> peers.find(text))
+                        () -> ofPeers(text))
                 .map(Supplier::get)
                 .filter(found -> !text.isEmpty() && !found.isEmpty())
                 .findFirst()
@@ -121,6 +127,15 @@ public final class ContainerDirectory {
                         .map(each -> ContainerMatch.of(each.name(), docker.interfaces(each, all)))
                         .filter(match -> !match.localInterfaces().isEmpty())
                         .toList();
+    }
+
+    private List<ContainerMatch> ofPeers(String text) {
+        try {
+            return peers.find(text);
+        } catch (IOException e) {
+            peersError = Optional.ofNullable(e.getMessage());
+            return List.of();
+        }
     }
 
     private List<ContainerMatch> byId(String text, List<LocalInterface> all) {
@@ -215,7 +230,7 @@ public final class ContainerDirectory {
 
     /** The errors of the sources, as a suffix for a "not found" message; empty if there were none. */
     public String errorSuffix() {
-        return Stream.concat(docker.failure().stream(), agent.errors().stream())
+        return Streams.concat(docker.failure().stream(), agent.errors().stream(), peersError.stream())
                 .map(note -> "; " + note)
                 .collect(Collectors.joining());
     }

@@ -191,8 +191,8 @@ final class EndpointResolver {
         boolean isProcess = inside.isPresent() && NamespaceRef.parse(text) instanceof NamespaceRef.OfProcess;
         Optional<ContainerMatch> match = isProcess ? Optional.empty() : directory.findOne(text, all);
         if (match.isEmpty() && inside.isPresent()) {
-            throw new CannotTraceException(
-                    "network namespace " + text + " has no fastdp interface: 'fastdp attach' adds one");
+            throw new CannotTraceException("network namespace " + text
+                    + " has no fastdp interface: 'fastdp attach' adds one" + directory.errorSuffix());
         }
         return match.isPresent() ? Optional.of(candidates(match.get())) : Optional.empty();
     }

@@ -1,9 +1,11 @@
 package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient;
+import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.diagnostics.DockerRuntime;
 import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.diagnostics.lookup.AgentNameLookup;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
@@ -11,6 +13,7 @@ import io.fastdp.diagnostics.lookup.ContainerMatch;
 import io.fastdp.diagnostics.lookup.DockerContainers;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
 import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.dns.DomainNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +28,7 @@ import java.util.Optional;
  */
 public record ContainerDirectoryFactory(AgentClient agent, Map<String, String> environment) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final int MAX_SHOWN = 3;
 
     /** Docker's Unix socket; empty if Docker is not reached through one. */
     Optional<Path> dockerSocket() {
@@ -48,14 +52,24 @@ public record ContainerDirectoryFactory(AgentClient agent, Map<String, String> e
                 peers);
     }
 
-    private List<ContainerMatch> queryPeers(String name) {
+    private List<ContainerMatch> queryPeers(String name) throws IOException {
+        List<RpcReply<LookupRpcHandler.Response>> replies;
         try {
-            return new PeerRpcClient(agent)
-                    .request(LookupRpcHandler.KIND, new LookupRpcHandler.Request(name), RpcClient.ALL, TIMEOUT).stream()
-                            .flatMap(reply -> reply.answer().on(reply.node()).stream())
-                            .toList();
+            replies = new PeerRpcClient(agent)
+                    .request(LookupRpcHandler.KIND, new LookupRpcHandler.Request(name), RpcClient.ALL, TIMEOUT);
+        } catch (AgentTimeoutException e) {
+            throw new IOException("the other nodes did not respond in time", e);
         } catch (IOException e) {
             return List.of(); // the directory already reports that the agent is not responding
         }
+        List<ContainerMatch> found = replies.stream()
+                .flatMap(reply -> reply.answer().on(reply.node()).stream())
+                .toList();
+        List<String> late =
+                replies.stream().filter(RpcReply::isLate).map(RpcReply::node).toList();
+        if (found.isEmpty() && !late.isEmpty()) {
+            throw new IOException(Abridged.join(late, MAX_SHOWN) + " did not respond in time");
+        }
+        return found;
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.tests.e2e.diagnostics;
 
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Lab;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -35,5 +37,10 @@ abstract class IncidentFixture {
     @AfterAll
     void removeNodes() {
         stage.close();
+    }
+
+    void awaitBlocked() {
+        Await.until(
+                "a blocked ping", Lab.COMMAND_LIMIT, stage.first::status, () -> !scene.client.reaches(scene.server));
     }
 }

@@ -42,7 +42,7 @@ class LossFalseAlarmIT extends IncidentFixture {
             assertFirstLine(
                     duringChurn(() -> stage.second
                             .node()
-                            .fastdp("drops", scene.server.toString(), scene.client.toString(), "--time=20s")),
+                            .fastdp("drops", scene.server.toString(), scene.client.address(), "--time=20s")),
                     0,
                     "^No drop");
             assertThat(DoctorRuns.faults(duringChurn(scene::doctor))).isEmpty();

@@ -40,11 +40,6 @@ class LossIncidentsIT extends IncidentFixture {
                 .formatted(address, port, backend.address(), targetPort));
     }
 
-    private void awaitBlocked() {
-        Await.until(
-                "a blocked ping", Lab.COMMAND_LIMIT, stage.first::status, () -> !scene.client.reaches(scene.server));
-    }
-
     @Test
     void silenceIsNotTakenForProof() throws IOException {
         assertFirstLine(scene.drops(), 2, "^No such traffic was seen");

@@ -43,7 +43,8 @@ class RareLossIncidentsIT extends IncidentFixture {
 
     @Test
     void isolatedPodGetsInvalidSegments() {
-        stage.first.allow(scene.server.toString(), scene.client.toString());
+        stage.first.allow(scene.server.toString(), "unused");
+        awaitBlocked();
         scene.chain("client", "ip", "postrouting priority 0; tcp dport 5001 @th,104,8 set 3");
         scene.traffic.connect(SOUND);
 
@@ -85,5 +86,15 @@ class RareLossIncidentsIT extends IncidentFixture {
 
         assertOnlyCause(drops.apply("5001"), "shop/client\\d+ to .*rule of node02.*udp dport 5001 drop");
         assertOnlyCause(drops.apply("5002"), "shop/server\\d+ does not read .* UDP port 5002 is full");
+    }
+
+    @Test
+    void nameIsNotTakenForUnknownIfItsNodeHangs() {
+        long agent = stage.second.agent().pid();
+        scene.fault("kill -STOP " + agent, "kill -CONT " + agent);
+
+        CommandResult drops = stage.first.node().fastdp("drops", scene.client.toString(), scene.server.toString());
+
+        assertThat(drops.errors()).contains("node02 did not respond in time");
     }
 }
