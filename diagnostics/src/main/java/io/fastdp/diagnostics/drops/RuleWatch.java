@@ -63,8 +63,13 @@ final class RuleWatch implements Closeable {
         RuleWatch watch = new RuleWatch(kernel, traffic, node, true);
         return NetlinkCalls.closingOnFailure(watch::close, () -> {
             boolean atPorts = watch.installIfSupported(NftFamily.NETDEV, SamplingTable::atPorts);
-            boolean onBridge = watch.isLinuxBridge(bridge)
-                    && watch.installIfSupported(NftFamily.BRIDGE, table -> table.onBridge(!atPorts));
+            boolean isLinuxBridge = isLinuxBridge(kernel, bridge);
+            if (!isLinuxBridge) {
+                watch.notSeen.add("whether other containers send to " + traffic.name() + ", because " + bridge
+                        + " is not a Linux bridge");
+            }
+            boolean onBridge =
+                    isLinuxBridge && watch.installIfSupported(NftFamily.BRIDGE, table -> table.onBridge(!atPorts));
             watch.installForIp(table -> table.onNode(Optional.of(bridge).filter(any -> onBridge), mayTranslate));
             return watch;
         });
@@ -89,18 +94,13 @@ final class RuleWatch implements Closeable {
         }
     }
 
-    private boolean isLinuxBridge(String bridge) throws NetlinkException {
+    private static boolean isLinuxBridge(NetlinkKernel kernel, String bridge) throws NetlinkException {
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
-            if (route.links()
+            return route.links()
                     .get(bridge)
                     .filter(link -> link.isOfKind("bridge"))
-                    .isPresent()) {
-                return true;
-            }
+                    .isPresent();
         }
-        notSeen.add("whether other containers send to " + traffic.name() + ", because " + bridge
-                + " is not a Linux bridge");
-        return false;
     }
 
     private void installForIp(Function<SamplingTable, List<NftChange>> chains) throws NetlinkException {

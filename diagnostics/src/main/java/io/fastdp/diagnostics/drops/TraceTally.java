@@ -125,7 +125,7 @@ final class TraceTally {
                 .findFirst();
         if (own.isEmpty()) {
             boolean isHostsCopy = isNode && flow.isFlooded() && flow.protocol() != EtherTypes.ARP && !seen.hasOutput();
-            // Many firewalls drop the packets that IPv6 sends unasked.
+            // Many firewalls drop router solicitations and membership reports, which does no harm.
             boolean isAutoconfiguration =
                     flow.source() instanceof Inet6Address && flow.source().isLinkLocalAddress() && flow.port() == 0;
             return isHostsCopy || isAutoconfiguration ? Optional.empty() : Optional.of(plain);

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * @param directions how many directions were measured
  * @param lossy those that lost a probe, the worst first
  * @param notMeasured the nodes that did not take part, each with the reason
- * @param failed those of them that make the run inconclusive. The refusal of an earlier release does not, so that the command can check each step of a rolling upgrade
+ * @param failed those of them that make the run inconclusive. The refusal of an earlier release does not, so that the
+ *     command can check each step of a rolling upgrade
  */
 public record LossCheck(
         int probes,

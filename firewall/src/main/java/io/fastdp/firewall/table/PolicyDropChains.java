@@ -1,6 +1,6 @@
 package io.fastdp.firewall.table;
 
-/** The chains of {@link AgentTable#POLICY} that drop packets for another reason than a policy. Diagnostics tell them by name. */
+/** The chains of {@link AgentTable#POLICY} that drop packets for another reason than a policy. Diagnostics match their names. */
 public final class PolicyDropChains {
     public static final String FORGED_SOURCE = "refuse-source";
     public static final String STRAY = "refuse-stray";
