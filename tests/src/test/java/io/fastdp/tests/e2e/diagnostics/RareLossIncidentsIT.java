@@ -89,11 +89,11 @@ class RareLossIncidentsIT extends IncidentFixture {
     }
 
     @Test
-    void nameIsNotTakenForUnknownIfItsNodeHangs() {
+    void failedLookupNamesTheNodeThatHangs() {
         long agent = stage.second.agent().pid();
         scene.fault("kill -STOP " + agent, "kill -CONT " + agent);
 
-        CommandResult drops = stage.first.node().fastdp("drops", scene.client.toString(), scene.server.toString());
+        CommandResult drops = stage.first.node().fastdp("drops", scene.client.toString(), "database");
 
         assertThat(drops.errors()).contains("node02 did not respond in time");
     }
