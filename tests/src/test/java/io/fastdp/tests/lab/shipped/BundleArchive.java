@@ -24,6 +24,8 @@ public record BundleArchive(Path file) {
 
     /** Asserts that only these parts are missing, besides those that this kernel or data path does not have. */
     public void assertCompleteBut(String... absent) {
+        String contents = part("contents.txt");
+        assertThat(contents).doesNotContain("kernel/links.txt is missing");
         List<String> expected = new ArrayList<>(List.of(absent));
         if (!part("kernel/links.txt").contains("openvswitch")) {
             expected.addAll(List.of("kernel/datapath.txt", "kernel/flows.txt"));
@@ -37,7 +39,7 @@ public record BundleArchive(Path file) {
         if (!Files.exists(Path.of("/proc/net/stat/nf_conntrack"))) {
             expected.add("kernel/conntrack-statistics.txt");
         }
-        String contents = part("contents.txt");
+
         assertThat(contents.lines()
                         .filter(line -> line.contains(" is missing: "))
                         .map(line -> line.split(" ", 2)[0]))
