@@ -125,7 +125,8 @@ final class TraceTally {
                 .findFirst();
         if (own.isEmpty()) {
             boolean isHostsCopy = isNode && flow.isFlooded() && flow.protocol() != EtherTypes.ARP && !seen.hasOutput();
-            // Many firewalls drop router solicitations and membership reports, which does no harm.
+            // Many firewalls drop router solicitations and membership reports, which does no harm. Neighbour discovery
+            // from a link-local address is left out with them.
             boolean isAutoconfiguration =
                     flow.source() instanceof Inet6Address && flow.source().isLinkLocalAddress() && flow.port() == 0;
             return isHostsCopy || isAutoconfiguration ? Optional.empty() : Optional.of(plain);

@@ -44,8 +44,9 @@ final class EndpointResolver {
      *
      * @param node the node's name, if it is known to be another node
      * @param addresses the addresses, with the preferred one first
+     * @param interfaces the local interfaces that have the name
      */
-    private record Candidates(String name, String node, List<InetAddress> addresses) {}
+    private record Candidates(String name, String node, List<InetAddress> addresses, List<LocalInterface> interfaces) {}
 
     /**
      * Creates a resolver.
@@ -88,8 +89,8 @@ final class EndpointResolver {
         Optional<InetAddress> chosen = Optional.empty();
         for (InetAddress other : others) {
             for (InetAddress address : here) {
-                Optional<TraceContext.Hop> hop =
-                        hop(address, other).filter(it -> it.source().equals(Optional.of(address)));
+                Optional<TraceContext.Hop> hop = hop(end(source, address), other)
+                        .filter(it -> it.source().equals(Optional.of(address)));
                 if (hop.isPresent() && hop.get().address().equals(other)) {
                     return end(source, address);
                 }
@@ -115,7 +116,7 @@ final class EndpointResolver {
                     + " have no IP family in common: give two IPv4 or two IPv6 addresses");
         }
         for (InetAddress address : usable) {
-            if (hop(source.address(), address)
+            if (hop(source, address)
                     .filter(it -> it.address().equals(address) && it.source().equals(Optional.of(source.address())))
                     .isPresent()) {
                 return end(destination, address);
@@ -124,13 +125,18 @@ final class EndpointResolver {
         return end(destination, usable.get(0));
     }
 
+    /** Another container may have put the same address on its interface, so the named one comes first. */
     private Endpoint end(Candidates of, InetAddress address) {
-        return new Endpoint(of.name(), address, at(address));
+        Optional<ContainerDevice> named = pods.stream()
+                .filter(pod ->
+                        pod.addresses().contains(address) && of.interfaces().contains(LocalInterface.of(pod)))
+                .findFirst();
+        return new Endpoint(of.name(), address, named.or(() -> at(address)));
     }
 
-    /** Returns the next hop that the pod with the first address would use for the second. */
-    private Optional<TraceContext.Hop> hop(InetAddress from, InetAddress to) throws IOException {
-        Optional<ContainerDevice> pod = at(from).filter(any -> isSameVersion(from, to));
+    /** Returns the next hop that a local pod would use for an address. */
+    private Optional<TraceContext.Hop> hop(Endpoint from, InetAddress to) throws IOException {
+        Optional<ContainerDevice> pod = from.pod().filter(any -> isSameVersion(from.address(), to));
         return pod.isPresent() ? HostReader.hop(pod.get(), Optional.empty(), to) : Optional.empty();
     }
 
@@ -178,7 +184,7 @@ final class EndpointResolver {
     private Optional<Candidates> lookUp(String text) throws IOException {
         if (InetAddresses.isInetAddress(text)) {
             InetAddress address = InetAddresses.forString(text);
-            return Optional.of(new Candidates(name(address), "", List.of(address)));
+            return Optional.of(new Candidates(name(address), "", List.of(address), List.of()));
         }
         List<LocalInterface> all = pods.stream().map(LocalInterface::of).toList();
         Optional<List<LocalInterface>> inside =
@@ -212,7 +218,10 @@ final class EndpointResolver {
             throw new CannotTraceException(match.name() + " has no address");
         }
         return new Candidates(
-                LogMessageFormatter.singleLine(match.name()), LogMessageFormatter.singleLine(match.node()), addresses);
+                LogMessageFormatter.singleLine(match.name()),
+                LogMessageFormatter.singleLine(match.node()),
+                addresses,
+                match.localInterfaces());
     }
 
     /**

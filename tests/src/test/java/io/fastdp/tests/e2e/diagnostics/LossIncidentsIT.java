@@ -139,10 +139,13 @@ class LossIncidentsIT extends IncidentFixture {
 
     @Test
     void clientUsesAnotherContainersAddress() throws IOException {
-        scene.shell("client ip address add 10.47.0.9/32 dev eth0; client ip route add $SERVER dev eth0 src 10.47.0.9");
+        // The address needs an owner. Otherwise the agent grants it to the client at its next scan of the containers.
+        String address = stage.first.run("owner").address();
+        scene.shell("client ip address add %s/32 dev eth0; client ip route add $SERVER dev eth0 src %<s"
+                .formatted(address));
         scene.traffic.send(SOUND, 100);
 
-        assertOnlyCause(scene.drops(), "10.47.0.9 to .*source guard of node01");
+        assertOnlyCause(scene.drops(), address + " to .*source guard of node01");
     }
 
     @Test
