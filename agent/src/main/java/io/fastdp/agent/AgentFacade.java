@@ -17,6 +17,7 @@ import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
+import io.fastdp.docker.DockerIntegration;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
@@ -46,7 +47,7 @@ final class AgentFacade implements AgentControl {
 
     private volatile Optional<Backend> agent = Optional.empty();
     private volatile Optional<PolicyControl> policies = Optional.empty();
-    private volatile Supplier<List<String>> docker = List::of;
+    private volatile Optional<DockerIntegration> docker = Optional.empty();
     private volatile Optional<RefusedPods> refused = Optional.empty();
 
     /**
@@ -92,9 +93,9 @@ final class AgentFacade implements AgentControl {
         refused = Optional.of(pods);
     }
 
-    /** Adds the Docker integration's problems to the status. */
-    void setDockerProblems(Supplier<List<String>> problems) {
-        docker = problems;
+    /** Adds the Docker integration's problems and networks to the status. */
+    void setDocker(DockerIntegration integration) {
+        docker = Optional.of(integration);
     }
 
     @Override
@@ -110,7 +111,7 @@ final class AgentFacade implements AgentControl {
         List<Problem> problems = new ArrayList<>(collector.problems());
         problems.addAll(extension.problems(router));
         names.ifPresent(dns -> problems.addAll(Problem.all(ProblemCode.DNS, dns.problems())));
-        problems.addAll(Problem.all(ProblemCode.DOCKER, docker.get()));
+        docker.ifPresent(it -> problems.addAll(Problem.all(ProblemCode.DOCKER, it.problems())));
         refused.flatMap(RefusedPods::problem).ifPresent(problems::add);
         Optional<Problem> notReady = collector
                 .host()
@@ -125,7 +126,7 @@ final class AgentFacade implements AgentControl {
                 router,
                 collector.router().dataPathReport(),
                 host,
-                collector.features().get(),
+                collector.features().get().with(docker.flatMap(DockerIntegration::status)),
                 names,
                 enforced);
     }

@@ -59,7 +59,7 @@ final class AgentStartup {
             Runnable onDockerStart = () -> agent.firewall().ifPresent(HostRulesReconciler::changed);
             DockerIntegration docker = parts.add(DockerIntegration.start(
                     config, containers.attachments(), containers.executor(), containers.names(), onDockerStart));
-            facade.setDockerProblems(docker::problems);
+            facade.setDocker(docker);
         }
         if (config.listeners().cni().isPresent()) {
             String dbPrefix = config.identity().dbPrefix();

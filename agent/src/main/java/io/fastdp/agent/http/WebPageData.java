@@ -12,6 +12,7 @@ import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.direct.DirectRoutingStatus;
+import io.fastdp.docker.DockerStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.policy.blocked.BlockedPort;
@@ -60,6 +61,8 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
         NatFormatter.report(status).ifPresent(nat -> all.with("natTraversal", nat.summary()));
         status.host().ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
         status.feature(IsolationReport.class).ifPresent(isolation -> all.with("isolation", JsonObject.of(isolation)));
+        status.feature(DockerStatus.class)
+                .ifPresent(docker -> all.with("networks", new WebPageNetworks(status, docker).all()));
         status.policies().ifPresent(policies -> all.with("policies", policies(policies)));
         return all;
     }

@@ -154,6 +154,7 @@ final class WebPageNodeTable {
             attributes.mtu().ifPresent(mtu -> fields.with("mtu", mtu));
             attributes.reason().ifPresent(reason -> fields.with("reason", reason));
         });
+        connection.fallback().ifPresent(kind -> fields.with("fallback", kind.label()));
         connection.wireGuard().ifPresent(endpoint -> fields.with("wireguard", endpoint));
         if (routing.isDirect(connection)) {
             fields.with("direct", true);

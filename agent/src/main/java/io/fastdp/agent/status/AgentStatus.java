@@ -14,6 +14,7 @@ import io.fastdp.policy.enforcement.PolicyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of the agent's state, for the status pages, the metrics and the report. It combines the report's sections
@@ -68,7 +69,12 @@ public record AgentStatus(
      * @param snapshots one for each feature that is on, each of another class
      * @param failures how often each background task has failed
      */
-    public record Features(List<?> snapshots, Map<String, Long> failures) {}
+    public record Features(List<?> snapshots, Map<String, Long> failures) {
+        public Features with(Optional<?> snapshot) {
+            return new Features(
+                    Stream.concat(snapshots.stream(), snapshot.stream()).toList(), failures);
+        }
+    }
 
     /** Returns a feature's snapshot; empty if the feature is off. */
     public <S> Optional<S> feature(Class<S> type) {

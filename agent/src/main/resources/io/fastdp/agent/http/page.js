@@ -89,14 +89,21 @@ const PATHS = {
   gone: ['Gone, still owns addresses', 'bad'],
 };
 
+// The fields that say why a path is slower than it could be, with their labels.
+const CAUSES = { tunnelled: 'No direct routing: ', reason: '', noTunnel: 'No WireGuard tunnel: ' };
+
+// The causes that all these nodes share. The text of a fallback may name its peer, so its code is compared instead.
+function sharedCauses(nodes) {
+  const key = (node, field) => node[field] && (field === 'reason' && node.fallback || node[field]);
+  return Object.keys(CAUSES).filter(field => nodes.length > 1 && nodes.every(node => node[field] && key(node, field) === key(nodes[0], field)));
+}
+
 function pathCell(node) {
   const [text, style] = PATHS[node.way] || [node.way, 'bad'];
   const more = [];
   if (node.direct) more.push('Container traffic is routed directly, without the tunnel');
-  if (node.tunnelled) more.push(`No direct routing: ${node.tunnelled}`);
-  if (node.reason) more.push(node.reason);
   if (node.wireguard) more.push(`Through WireGuard to ${node.wireguard}`);
-  if (node.noTunnel) more.push(`No WireGuard tunnel: ${node.noTunnel}`);
+  for (const [field, label] of Object.entries(CAUSES)) if (node[field]) more.push(label + node[field]);
   if (node.left !== undefined) more.push(`For ${duration(node.left)} more, in case only its agent is down`);
   if (node.info) more.push(node.info);
   if (node.missingNames) {
@@ -130,6 +137,12 @@ function table(label, nodes) {
 function nodes() {
   const host = node => (node.address || '').replace(/:\d+$/, '');
   const known = data.nodes.map(node => ({ ...data.attempts.find(attempt => host(attempt) && host(attempt) === host(node)), ...node }));
+  const connected = known.filter(node => ['fastdp', 'sleeve', 'pending'].includes(node.way));
+  const shared = [];
+  for (const field of sharedCauses(connected)) {
+    shared.push(`All ${number(connected.length)} connected nodes have this in common. ${CAUSES[field] || 'No path in the kernel: '}${connected[0][field]}`);
+    connected.forEach(node => delete node[field]);
+  }
   const attempts = data.attempts.filter(attempt => !data.nodes.some(node => host(node) === host(attempt)))
     .map(attempt => ({ ...attempt, name: attempt.address, nickname: '', way: 'none' }));
   const worst = ['bad', 'slow', ''];
@@ -154,7 +167,8 @@ function nodes() {
   const wellTitle = fast ? `This node, and ${count(fast, 'node')} reached over fastdp` : 'This node';
   const folded = document.querySelector('#nodes details');
   const open = folded ? folded.open : well.length <= FOLDED;
-  draw('nodes', all.map(({ left, ...node }) => node), () => [
+  draw('nodes', [shared, all.map(({ left, ...node }) => node)], () => [
+    shared.length ? make('div', { id: 'shared' }, shared.map(line => make('p', {}, line))) : '',
     ill.length ? table('Nodes with connectivity problems', ill) : '',
     well.length ? make('details', open ? { open: '' } : {},
       make('summary', {}, wellTitle),
@@ -166,6 +180,31 @@ function find() {
   const wanted = $('find').value.trim().toLowerCase();
   for (const each of document.querySelectorAll('#nodes tbody tr')) each.hidden = !each.dataset.name.includes(wanted);
   if (wanted) for (const each of document.querySelectorAll('#nodes details')) each.open = true;
+}
+
+function containerTable({ name, containers }) {
+  return make('table', { role: 'table', 'aria-label': `Containers of ${plain(name)}` },
+    make('thead', { role: 'rowgroup' }, make('tr', { role: 'row' },
+      ['Container', 'Host', 'Address'].map(text => make('th', { role: 'columnheader', scope: 'col' }, text)))),
+    make('tbody', { role: 'rowgroup' }, containers.map(each => make('tr', { role: 'row' },
+      make('th', { role: 'rowheader', scope: 'row' }, each.names.join(', ')),
+      make('td', { role: 'cell' }, make('bdi', {}, each.node)), make('td', { role: 'cell' }, each.address)))));
+}
+
+function dockerNetwork(network, open) {
+  const { name, subnet, isolated, containers, total } = network;
+  const size = containers ? count(total, 'container') : 'containers unknown, because DNS is off';
+  return make('details', { 'data-of': name, ...(open && { open: '' }) },
+    make('summary', {}, make('strong', {}, name), ` ${subnet}${isolated ? ', isolated' : ''}, ${size}`),
+    total ? containerTable(network) : '',
+    total > containers?.length ? make('p', { class: 'quiet' }, make('code', {}, 'fastdp status dns'), ` lists the other ${number(total - containers.length)}.`) : '');
+}
+
+function dockerNetworks() {
+  const open = new Map([...document.querySelectorAll('#networks details')].map(each => [each.dataset.of, each.open]));
+  draw('networks', data.networks || [], networks => networks.length ? make('section', { 'aria-labelledby': 'docker' },
+    make('h2', { id: 'docker' }, 'Docker networks'),
+    networks.map(each => dockerNetwork(each, open.get(each.name) ?? each.total <= FOLDED))) : '');
 }
 
 function multicastFacts({ error, groups, subscribers, sent, suppressed, flooded }) {
@@ -189,7 +228,10 @@ function facts() {
   const section = (title, id, rows) => make('section', { 'aria-labelledby': id }, make('h2', { id }, title),
     make('dl', {}, rows.filter(([, value]) => value !== undefined && value !== '').map(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]).flat()));
   const { addresses, policies, podMtu, multicast, isolation } = data;
-  const state = [addresses, policies, podMtu, multicast, isolation, data.rules, data.bridgeType, data.directRouting, data.natTraversal, data.encryption, data.name];
+  // The list of Docker networks shows their isolated containers already.
+  const unnamed = isolation?.Networks.filter(each => each.NotIsolated.length || !data.networks?.some(it => it.containers && it.subnet === each.Subnet));
+  const showsIsolation = isolation && (unnamed.length > 0 || !data.networks?.length);
+  const state = [addresses, policies, podMtu, multicast, unnamed, showsIsolation, data.rules, data.bridgeType, data.directRouting, data.natTraversal, data.encryption, data.name];
   draw('facts', state, () => [
     section('This node', 'this', [
       ['Peer name', data.name],
@@ -204,7 +246,7 @@ function facts() {
       ['Range', `${addresses.range}, ${number(addresses.size)} addresses`],
       ['In use here', number(addresses.used)],
       ['Waiting', addresses.waiting ? count(addresses.waiting, 'request') : '']]) : '',
-    isolation ? section('Isolated networks', 'isolation', networkFacts(isolation.Networks)) : '',
+    showsIsolation ? section('Isolated networks', 'isolation', networkFacts(unnamed)) : '',
     multicast ? section('Multicast', 'multicast', multicastFacts(multicast)) : '',
     policies ? section('Network policies', 'policies', [
       ['State', policies.summary],
@@ -293,6 +335,7 @@ function show() {
   draw('updated', `As of ${clock(data.time, true)}`, text => text);
   findings();
   nodes();
+  dockerNetworks();
   facts();
   for (const each of document.querySelectorAll('time')) each.textContent = moment(Number(each.dataset.seconds));
   draw('footer', location.host, host => ['The same as text: ', make('code', {}, `curl http://${host}${location.pathname}`),

@@ -10,6 +10,7 @@ import io.fastdp.base.socket.LocalSocket;
 import io.fastdp.controller.attach.AttachExecutor;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.config.DockerOptions;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.dns.DnsService;
 import io.fastdp.ipam.address.Cidr;
@@ -73,6 +74,7 @@ public final class DockerIntegration implements Closeable {
     private final DockerOptions options;
     private final DockerApi docker;
     private final PeerName self;
+    private final IsolatedSubnets isolation;
     private final NetworkSubnets subnets = new NetworkSubnets();
     private final NetworkOptions networks;
     private final Runnable onDockerChange;
@@ -86,6 +88,7 @@ public final class DockerIntegration implements Closeable {
     private final AtomicBoolean isStartRetryScheduled = new AtomicBoolean();
     private Optional<ServerSocketChannel> socket = Optional.empty();
     private volatile Optional<String> connectionProblem = Optional.empty();
+    private volatile Optional<DockerStatus> status = Optional.empty();
 
     private DockerIntegration(
             LaunchConfig config,
@@ -96,6 +99,7 @@ public final class DockerIntegration implements Closeable {
         this.options = config.docker().orElseThrow();
         this.self = PeerName.parse(config.identity().name().orElseThrow());
         this.onDockerChange = onDockerChange;
+        this.isolation = config.ipam().isolation();
         this.docker = new DockerApi(options.api());
         this.networks = new NetworkOptions(
                 AgentFile.DOCKER_NETWORKS.path(config.identity().dbPrefix()),
@@ -104,7 +108,7 @@ public final class DockerIntegration implements Closeable {
         this.containers = new ContainerLifecycle(
                 docker, attachments, names, options.multicast(), networks::hasMulticastRoute, thread);
         this.endpoints = new PluginEndpoints(attachments, attachExecutor);
-        this.plugin = new NetworkPlugin(endpoints, subnets, config.ipam().isolation(), networks);
+        this.plugin = new NetworkPlugin(endpoints, subnets, isolation, networks);
     }
 
     /**
@@ -140,6 +144,11 @@ public final class DockerIntegration implements Closeable {
                 host.containers::sweep, 0, AllocatorService.TICK.toMillis(), TimeUnit.MILLISECONDS);
         host.events.start();
         return host;
+    }
+
+    /** Returns empty until Docker has listed its networks. */
+    public Optional<DockerStatus> status() {
+        return status;
     }
 
     /** Returns the current problems, one line each. */
@@ -239,7 +248,11 @@ public final class DockerIntegration implements Closeable {
 
     private void readNetworks() {
         runBestEffort(() -> endpoints.readNetworks(docker, subnets));
-        runBestEffort(() -> networks.listed(docker.networks()));
+        runBestEffort(() -> {
+            List<DockerNetwork> all = docker.networks();
+            status = Optional.of(DockerStatus.of(all, isolation));
+            networks.listed(all);
+        });
     }
 
     private void handle(DockerApi.Event event) throws IOException {

@@ -12,6 +12,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.NodeFindings;
 import io.fastdp.diagnostics.report.ConnectionReport;
@@ -21,6 +22,9 @@ import io.fastdp.diagnostics.report.OverlayReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
+import io.fastdp.dns.DnsStatus;
+import io.fastdp.dns.NameEntry;
+import io.fastdp.docker.DockerStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
@@ -71,6 +75,7 @@ public final class ClusterOnPage implements StubAgent {
         NONE,
         SNOOPING,
         ISOLATION,
+        DOCKER,
         NAT_TRAVERSAL
     }
 
@@ -97,6 +102,11 @@ public final class ClusterOnPage implements StubAgent {
     /** The same with multicast snooping, which the nodes 2 to 6 lack. */
     ClusterOnPage withSnooping() {
         return new ClusterOnPage(nickNames, Feature.SNOOPING);
+    }
+
+    /** The same as Docker hosts with two networks, whose kernels cannot encrypt. */
+    ClusterOnPage withDocker() {
+        return new ClusterOnPage(nickNames, Feature.DOCKER);
     }
 
     ClusterOnPage withIsolation() {
@@ -228,6 +238,10 @@ public final class ClusterOnPage implements StubAgent {
                             case ISOLATION ->
                                 List.of(new IsolationReport(List.of(new IsolationReport.Network(
                                         "10.32.1.0/24", List.of("<b>web"), List.of("db")))));
+                            case DOCKER ->
+                                List.of(new DockerStatus(List.of(
+                                        new DockerStatus.Network("all", Cidr.parse("10.32.0.0/12"), false),
+                                        new DockerStatus.Network("shop", Cidr.parse("10.32.1.0/24"), true))));
                             case SNOOPING -> List.of(snooping());
                             case NAT_TRAVERSAL ->
                                 List.of(new NatStatus(
@@ -236,8 +250,29 @@ public final class ClusterOnPage implements StubAgent {
                             default -> List.of();
                         },
                         Map.of()),
-                Optional.empty(),
+                Optional.of(dnsStatus()).filter(any -> feature == Feature.DOCKER),
                 Optional.of(enforced()));
+    }
+
+    private static DnsStatus dnsStatus() {
+        List<NameEntry> entries = List.of(
+                entry("111111111111", 1, "10.32.1.1", 0),
+                entry("<b>web", 1, "10.32.1.1", 0),
+                entry("db", 2, "10.32.1.128", 0),
+                entry("shop-db-1", 2, "10.32.1.128", 0),
+                entry("removed", 3, "10.32.1.9", 1),
+                entry("backup", 3, "10.40.0.1", 0));
+        return new DnsStatus("weave.local.", Optional.empty(), List.of(), 1, 5, 2, () -> entries, List.of());
+    }
+
+    private static NameEntry entry(String name, int node, String address, long tombstone) {
+        return new NameEntry(
+                name + ".weave.local.",
+                PeerName.parse(name(node)),
+                String.valueOf(node).repeat(64),
+                Cidr.parseAddress(address),
+                1,
+                tombstone);
     }
 
     private ConnectionReport connection(int node) {
@@ -261,6 +296,10 @@ public final class ClusterOnPage implements StubAgent {
             attributes = new HashMap<>(attributes);
             attributes.put("wireguard", address(node));
         }
+        if (feature == Feature.DOCKER) {
+            attributes =
+                    Map.of("name", "sleeve", "mtu", 1410, "encrypted", true, "reason", "no ESP for " + address(node));
+        }
         String overlay = node == BLOCKED ? "none" : slow ? "sleeve" : "fastdp";
         return new ConnectionReport(
                 address(node),
@@ -269,7 +308,7 @@ public final class ClusterOnPage implements StubAgent {
                 overlay + " " + peer,
                 overlay + " " + peer,
                 Optional.empty(),
-                Optional.empty(),
+                Optional.of(FallbackReason.Kind.ENCRYPTION).filter(any -> feature == Feature.DOCKER),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(JsonField.root(attributes).as(ConnectionReport.Attributes.class)));

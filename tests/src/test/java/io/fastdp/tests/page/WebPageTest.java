@@ -186,6 +186,28 @@ class WebPageTest {
     }
 
     @Test
+    void dockerNetworksListTheContainersOfAllHostsAndASharedErrorIsShownOnce() throws IOException {
+        browser.emulateScreen(1280, 1700, false);
+        try (ClusterOnPage.Served docker = ClusterOnPage.of(4).withDocker().serve()) {
+            browser.open(docker.address());
+
+            assertThat(browser.evaluate("document.getElementById('networks').innerText")
+                            .asText())
+                    .containsSubsequence(
+                            "all 10.32.0.0/12, 1 container",
+                            "backup\tworker-3",
+                            "shop 10.32.1.0/24, isolated, 2 containers",
+                            "\n<b>web\tworker-1\t10.32.1.1",
+                            "db, shop-db-1\tworker-2")
+                    .doesNotContain("removed");
+            assertThat(browser.evaluate("document.getElementById('nodes').innerText")
+                            .asText())
+                    .containsOnlyOnce("no ESP");
+            assertThat(complaints()).isEmpty();
+        }
+    }
+
+    @Test
     void natTraversalNamesTunnelsAndWhyANodeHasNone() throws IOException {
         browser.emulateScreen(1280, 1100, false);
         try (ClusterOnPage.Served nat = ClusterOnPage.of(70).withNatTraversal().serve()) {

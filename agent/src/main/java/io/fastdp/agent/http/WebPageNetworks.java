@@ -1,0 +1,88 @@
+package io.fastdp.agent.http;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.base.json.JsonObject;
+import io.fastdp.diagnostics.lookup.DockerContainers;
+import io.fastdp.diagnostics.report.PeerReport;
+import io.fastdp.dns.NameEntry;
+import io.fastdp.docker.DockerStatus;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Ipv4;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Builds the web page's list of Docker networks. The agent knows other hosts' containers only by their DNS names, so a container
+ * counts towards the smallest subnet that has its address.
+ */
+record WebPageNetworks(AgentStatus status, DockerStatus docker) {
+    private static final int MAX_LISTED = 100;
+
+    private static final Comparator<NameEntry> BY_CONTAINER = Comparator.comparingLong(
+                    (NameEntry each) -> Ipv4.toLong(each.address()))
+            .thenComparing(NameEntry::container);
+
+    List<JsonObject> all() {
+        List<Cidr> smallestFirst = docker.networks().stream()
+                .map(DockerStatus.Network::subnet)
+                .sorted(Comparator.comparingLong(Cidr::size))
+                .toList();
+        ListMultimap<Cidr, NameEntry> bySubnet = ArrayListMultimap.create();
+        status.names().stream()
+                .flatMap(dns -> dns.entries().get().stream())
+                .filter(entry -> entry.isLive() && entry.isOfDocker())
+                .forEach(entry -> smallestFirst.stream()
+                        .filter(subnet -> subnet.contains(entry.address()))
+                        .findFirst()
+                        .ifPresent(subnet -> bySubnet.put(subnet, entry)));
+        return docker.networks().stream()
+                .map(each -> network(each, bySubnet.get(each.subnet())))
+                .toList();
+    }
+
+    private JsonObject network(DockerStatus.Network network, List<NameEntry> entries) {
+        Map<NameEntry, List<NameEntry>> containers = new TreeMap<>(BY_CONTAINER);
+        entries.forEach(entry ->
+                containers.computeIfAbsent(entry, first -> new ArrayList<>()).add(entry));
+        JsonObject fields = new JsonObject()
+                .with("name", network.name())
+                .with("subnet", network.subnet().toString())
+                .with("isolated", network.isolated());
+        status.names()
+                .ifPresent(dns -> fields.with("total", containers.size())
+                        .with(
+                                "containers",
+                                containers.values().stream()
+                                        .limit(MAX_LISTED)
+                                        .map(each -> container(each, dns.domain()))
+                                        .toList()));
+        return fields;
+    }
+
+    private JsonObject container(List<NameEntry> entries, String domain) {
+        NameEntry first = entries.get(0);
+        // Docker makes the short id a container's host name, which says nothing to people.
+        String shortId = first.container().substring(0, DockerContainers.SHORT_ID);
+        List<String> names = entries.stream()
+                .map(entry -> entry.hostname().replaceFirst(Pattern.quote("." + domain) + "$", ""))
+                .filter(name -> !name.equals(shortId))
+                .toList();
+        String peer = first.origin().toString();
+        return new JsonObject()
+                .with("names", names.isEmpty() ? List.of(shortId) : names)
+                .with("address", first.address().getHostAddress())
+                .with(
+                        "node",
+                        status.router().peers().stream()
+                                .filter(each -> each.name().equals(peer))
+                                .map(PeerReport::nickName)
+                                .findFirst()
+                                .orElse(peer));
+    }
+}
