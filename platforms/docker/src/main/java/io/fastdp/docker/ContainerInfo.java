@@ -95,8 +95,12 @@ public record ContainerInfo(
         }
         String mode = hostConfig.networkMode();
         if (!List.of("", "none", "default", "bridge").contains(mode)) {
+            String advice = mode.startsWith("container:")
+                    ? ", as in a Podman pod; remove WEAVE_CIDR, and run 'fastdp attach " + name
+                            + "' whenever the pod has started"
+                    : "";
             throw new IllegalArgumentException(
-                    "Leaving container alone because the container has '--net=" + mode + "'");
+                    "Leaving container alone because the container has '--net=" + mode + "'" + advice);
         }
         return value.get().isEmpty()
                 ? List.of(RequestedAddress.ANY)

@@ -63,7 +63,19 @@ class PodmanIT {
             two.shell("podman rm -f web plain");
             two.await(FASTDP + "ip list >/run/list; ! grep -F -e " + id + " -e " + address + "/ /run/list");
             one.await("test -z \"$(" + FASTDP + "dns-lookup web)\"");
+
+            attachPodAsTheMessageSays(one, two);
         }
+    }
+
+    private static void attachPodAsTheMessageSays(SystemdHost client, SystemdHost host) {
+        host.shell(
+                "podman pod create --share net --share-parent=false --infra-image localhost/box --infra-command 'sleep 3600' --name shop");
+        host.shell("podman run -d --pod shop -e WEAVE_CIDR=net:default --name till" + SERVE);
+        host.await(FASTDP + "status | grep \"run 'fastdp attach till'\"");
+
+        client.await(FETCH.replace("web", host.shell(FASTDP + "attach till")));
+        host.shell("podman pod rm -f -t 0 shop");
     }
 
     private static void install(SystemdHost host) throws IOException {
