@@ -7,16 +7,20 @@ import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
+import io.fastdp.kubernetes.api.StoredPeerList;
+import io.fastdp.kubernetes.peers.PeerList;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
-/** The {@code fastdp doctor} check that the Kubernetes API server answers the requests that the agent makes. */
+/** The {@code fastdp doctor} check that the Kubernetes API server answers the requests that the agent makes. It adds the {@link MembershipAdvice}. */
 public record ApiServerCheck(ApiServerConfig access) implements ExternalCheck {
     /** The share of the check's time for connecting. The kernel accepts connections however busy the server is. */
     private static final double CONNECT_SHARE = 0.45;
@@ -42,15 +46,25 @@ public record ApiServerCheck(ApiServerConfig access) implements ExternalCheck {
             }
         }
         try {
-            var unusedNodes = api.nodes();
-            var unused = api.peerList();
-            return List.of();
+            Set<String> nodes = api.nodes().names();
+            PeerList list = api.peerList().map(StoredPeerList::peerList).orElse(PeerList.EMPTY);
+            return Stream.of(
+                            report.flatMap(MembershipAdvice::openMesh),
+                            report.flatMap(it -> MembershipAdvice.strangers(it, nodes, list)))
+                    .flatMap(Optional::stream)
+                    .toList();
         } catch (ApiException e) {
-            if (BUSY.contains(e.status()) || Throwables.getRootCause(e) instanceof TimeoutException) {
+            if (BUSY.contains(e.status()) || hasTimedOut(e)) {
                 throw e;
             }
             return List.of(finding(String.valueOf(e.getMessage()), e.isForbidden()));
         }
+    }
+
+    /** A slow TLS handshake counts as a timeout of the connection, although TCP has connected. */
+    static boolean hasTimedOut(ApiException failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(each -> each instanceof TimeoutException || each instanceof HttpTimeoutException);
     }
 
     static Finding finding(String failure, boolean forbidden) {

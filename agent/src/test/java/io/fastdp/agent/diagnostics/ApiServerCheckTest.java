@@ -2,6 +2,9 @@ package io.fastdp.agent.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.kubernetes.api.ApiException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
 import org.junit.jupiter.api.Test;
 
 class ApiServerCheckTest {
@@ -17,5 +20,15 @@ class ApiServerCheckTest {
     void findingNamesTheFailure() {
         assertThat(ApiServerCheck.finding("list nodes: no answer", false).what())
                 .isEqualTo("the agent cannot use the API server: list nodes: no answer");
+    }
+
+    @Test
+    void slowHandshakeIsATimeoutAndNoFault() {
+        Throwable slow = new HttpConnectTimeoutException("timed out").initCause(new ConnectException());
+
+        assertThat(ApiServerCheck.hasTimedOut(ApiException.noResponse("list nodes", slow)))
+                .isTrue();
+        assertThat(ApiServerCheck.hasTimedOut(ApiException.noResponse("list nodes", new ConnectException())))
+                .isFalse();
     }
 }

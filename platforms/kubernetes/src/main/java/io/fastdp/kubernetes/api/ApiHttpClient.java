@@ -1,5 +1,6 @@
 package io.fastdp.kubernetes.api;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.Json;
@@ -28,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApiHttpClient {
     static final String JSON = "application/json";
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** It includes the TLS handshake, so it grows with a longer timeout of the requests. */
+    private static final Duration MIN_CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
     private static final int MAX_REASON_LENGTH = 200;
 
     private final ApiServerConfig config;
@@ -121,7 +125,7 @@ final class ApiHttpClient {
             HttpClient.Builder built = HttpClient.newBuilder()
                     .executor(reading)
                     .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(CONNECT_TIMEOUT);
+                    .connectTimeout(Comparators.max(MIN_CONNECT_TIMEOUT, timeout.dividedBy(2)));
             if ("https".equals(config.server().getScheme())) {
                 built.sslContext(config.trust());
             }

@@ -1,0 +1,58 @@
+package io.fastdp.agent.diagnostics;
+
+import io.fastdp.base.text.Abridged;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.kubernetes.peers.ListedPeer;
+import io.fastdp.kubernetes.peers.PeerList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Notes who can be, or is, in the mesh of a Kubernetes cluster besides its nodes. Both may be intended, so neither is a fault. */
+final class MembershipAdvice {
+    private static final int NAMED = 5;
+
+    private MembershipAdvice() {}
+
+    static Optional<Finding> openMesh(AgentReport report) {
+        return Optional.of(Finding.note(
+                        "the mesh has no password, so any host or pod that reaches a node's TCP port "
+                                + report.router().portOrDefault() + " can join it, reach the pods and take addresses",
+                        "give the agents a password, as docs/operate/password.md#restart-with-another-password shows"))
+                .filter(note -> report.lacksPassword());
+    }
+
+    static Optional<Finding> strangers(AgentReport report, Set<String> nodes, PeerList list) {
+        RouterReport router = report.router();
+        Set<String> listed = list.peers().stream()
+                .filter(peer -> nodes.contains(peer.nodeName()))
+                .map(ListedPeer::peerName)
+                .collect(Collectors.toSet());
+        List<String> strangers = router.nextHops().keySet().stream()
+                .filter(peer -> !peer.equals(router.name()) && !listed.contains(peer))
+                .filter(peer -> !isStarting(router.connectionTo(peer), nodes, list))
+                .sorted()
+                .map(peer -> router.connectionTo(peer)
+                        .map(it -> it.remote() + " at " + it.host())
+                        .orElse(peer + " behind a relay"))
+                .toList();
+        return Optional.of(Finding.note(
+                        "the mesh has " + (strangers.size() == 1 ? "a peer that is no Node" : "peers that are no Nodes")
+                                + " of this cluster: " + Abridged.join(strangers, NAMED),
+                        "unless that is intended, " + (report.lacksPassword() ? "set a" : "change the")
+                                + " password, and reclaim the addresses with `fastdp rmpeer --gone`"))
+                .filter(note -> !strangers.isEmpty());
+    }
+
+    /** A new node's agent connects before it enters the list. Any host can claim a nickname, so it counts only until then. */
+    private static boolean isStarting(Optional<ConnectionReport> connection, Set<String> nodes, PeerList list) {
+        return connection
+                .flatMap(ConnectionReport::peer)
+                .filter(peer -> nodes.contains(peer.nickName()) && !list.hasNode(peer.nickName()))
+                .isPresent();
+    }
+}
