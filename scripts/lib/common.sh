@@ -173,3 +173,9 @@ host_kernel_serves() {
         sh -c 'ip link add left type veth peer name right && ip link add switch type bridge &&
             ip link add tunnel type vxlan id 1 dstport 6784' 2>/dev/null
 }
+
+# progress TEXT: announces the next of $steps steps on standard error, with the time since the first.
+progress() {
+    progress_step=$((${progress_step:-0} + 1)) progress_began=${progress_began:-$(date +%s)}
+    echo "[$progress_step/${steps:?}, $(($(date +%s) - progress_began)) s] ${0##*/}: $*" >&2
+}
