@@ -4,6 +4,10 @@
 # and adds a NetworkAttachmentDefinition for Multus in the namespace default.
 mode: primary
 
+# encrypted, trusted-lan or nat, which docs/start/configurations.md explains. Each mounts the Secret fastdp-password, or that of
+# passwordSecret, and makes auto the default of env.IPALLOC_RANGE. env and args override its settings.
+configuration: ""
+
 # The Kubernetes distribution: k3s, rke2, k0s, talos or microk8s. It sets the pod range and the defaults of cni and
 # loadKernelModules, as presets.yaml shows. On a running cluster, keep the range by setting env.IPALLOC_RANGE.
 preset: ""

@@ -63,7 +63,19 @@
 {{- end }}
 {{- end }}
 
-{{- if and $settings.mountPassword (not .Values.passwordSecret) }}
+{{- $_ := set $settings "passwordSecret" .Values.passwordSecret }}
+{{- $configurations := fromYaml (.Files.Get "configurations.yaml") }}
+{{- with .Values.configuration }}
+{{- $name := lower (toString .) }}
+{{- if not (hasKey $configurations $name) }}
+{{- fail (printf "configuration %q is unknown: choose one of %s" (toString .) (keys $configurations | sortAlpha | join ", ")) }}
+{{- end }}
+{{- if eq $mode "secondary" }}{{ fail "configuration is set, but it is only for a primary network: set passwordSecret instead" }}{{ end }}
+{{- /* merge fills in only what is still empty or false. */}}
+{{- $_ := merge $settings (get $configurations $name) (dict "range" "auto" "passwordSecret" "fastdp-password" "mountPassword" true) }}
+{{- end }}
+
+{{- if and $settings.mountPassword (not $settings.passwordSecret) }}
 {{- fail "mountPassword is on, but passwordSecret is empty: set it to the name of the Secret" }}
 {{- end }}
 

@@ -13,7 +13,7 @@
 {{- with $.Values.image }}{{ $_ := set $container "image" . }}{{ end }}
 {{- $env := list }}
 {{- range $container.env }}
-{{- $overridden := or (hasKey $.Values.env .name) (and $.Values.passwordSecret (eq .name "WEAVE_PASSWORD")) }}
+{{- $overridden := or (hasKey $.Values.env .name) (and $settings.passwordSecret (eq .name "WEAVE_PASSWORD")) }}
 {{- if not $overridden }}{{ $env = append $env . }}{{ end }}
 {{- end }}
 {{- range $name, $value := $.Values.env }}{{ $env = append $env (dict "name" $name "value" (toString $value)) }}{{ end }}
@@ -22,19 +22,20 @@
 {{- range $name, $value := $derived }}
 {{- if and $value (not (hasKey $.Values.env $name)) }}{{ $env = append $env (dict "name" $name "value" $value) }}{{ end }}
 {{- end }}
+{{- range $settings.env }}{{ if not (hasKey $.Values.env .name) }}{{ $env = append $env . }}{{ end }}{{ end }}
 {{- if $settings.mountPassword }}
 {{- $env = append $env (dict "name" "WEAVE_PASSWORD_FILE" "value" "/etc/fastdp/password") }}
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "password" "mountPath" "/etc/fastdp")) }}
-{{- $secret := dict "secretName" $.Values.passwordSecret "defaultMode" 256 }}
+{{- $secret := dict "secretName" $settings.passwordSecret "defaultMode" 256 }}
 {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "password" "secret" $secret)) }}
-{{- else if $.Values.passwordSecret }}
-{{- $key := dict "name" $.Values.passwordSecret "key" "password" }}
+{{- else if $settings.passwordSecret }}
+{{- $key := dict "name" $settings.passwordSecret "key" "password" }}
 {{- $env = append $env (dict "name" "WEAVE_PASSWORD" "valueFrom" (dict "secretKeyRef" $key)) }}
 {{- end }}
 {{- if and $settings.monitoring (not $container.ports) }}
 {{- $_ := set $container "ports" (list (dict "name" "metrics" "containerPort" 6782)) }}
 {{- end }}
-{{- with $.Values.args }}{{ $_ := set $container "args" . }}{{ end }}
+{{- with concat ($settings.args | default list) ($.Values.args | default list) }}{{ $_ := set $container "args" . }}{{ end }}
 {{- with $.Values.resources }}{{ $_ := set $container "resources" . }}{{ end }}
 {{- if $settings.hostPID }}
 {{- $capabilities := $container.securityContext.capabilities }}

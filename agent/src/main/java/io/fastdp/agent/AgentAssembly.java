@@ -389,7 +389,7 @@ final class AgentAssembly {
 
     private Mesh mesh(ShortId shortId, OverlaySwitch overlay) throws IOException {
         var identity = new MeshConfig.Identity(self, config.identity().nickName(), uid, Optional.of(shortId));
-        return Mesh.create(MeshConfigFactory.of(config.mesh(), identity), NettyTransport.open(), overlay, this::onMesh);
+        return Mesh.create(MeshConfigFactory.of(config, identity), NettyTransport.open(), overlay, this::onMesh);
     }
 
     /** Opens the store for allocated addresses and the peer list; empty if address allocation is off. */

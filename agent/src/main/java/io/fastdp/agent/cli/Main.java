@@ -23,6 +23,7 @@ import io.fastdp.agent.cli.diagnostics.TraceCommand;
 import io.fastdp.agent.cli.diagnostics.VerifyCommand;
 import io.fastdp.agent.cli.help.BashCompletion;
 import io.fastdp.agent.cli.install.BootstrapCommand;
+import io.fastdp.agent.cli.install.InviteCommand;
 import io.fastdp.agent.cli.kubernetes.HostKernelModules;
 import io.fastdp.agent.cli.kubernetes.KubeInitCommand;
 import io.fastdp.agent.cli.kubernetes.KubeLaunchCommand;
@@ -221,6 +222,7 @@ public final class Main {
             case KUBE_INIT -> kubeInit(arguments);
             case KUBE_LAUNCH -> kubeLaunch(arguments);
             case KUBE_REMOVE -> kubeRemove(arguments);
+            case INVITE -> new InviteCommand(environment, console).run(arguments);
             case NEW_PASSWORD -> new NewPasswordCommand(console).run(arguments);
             case HELP -> help(arguments);
             case COMPLETION -> completion(arguments);

@@ -1,6 +1,7 @@
 package io.fastdp.agent.kubernetes;
 
 import io.fastdp.agent.AgentExtension;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.NodeList;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.policy.enforcement.PolicyOptions;
@@ -25,6 +26,9 @@ public interface KubernetesClusterClient {
 
     /** Whether a peer is on the cluster's list; empty if there is no list, or an empty one. */
     Optional<Boolean> isListed(String peer) throws IOException;
+
+    /** The cluster's address range. Failed requests are retried for the given time. */
+    Cidr range(RangeAgreement agreement, Duration timeout) throws IOException;
 
     /** The {@code ClusterConfiguration} of kubeadm; empty if there is none. */
     Optional<String> kubeadmConfiguration() throws IOException;

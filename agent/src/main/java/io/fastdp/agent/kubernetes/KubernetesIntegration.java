@@ -14,6 +14,7 @@ import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.PeerListReconciler;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.kubernetes.api.ApiException;
@@ -116,15 +117,30 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
 
     @Override
     public NodeList.Others others(String node, Duration timeout) throws IOException {
+        return retry(timeout, () -> {
+            NodeList nodes = api.nodes(timeout, timing::sleep);
+            Optional<PeerList> members = members();
+            return nodes.others(
+                    new NodeList.LocalNode(node, ownAddresses.get()),
+                    other -> members.map(list -> list.hasNode(other)).orElse(true),
+                    timing.instant());
+        });
+    }
+
+    @Override
+    public Cidr range(RangeAgreement agreement, Duration timeout) throws IOException {
+        return retry(timeout, () -> agreement.reach(api));
+    }
+
+    private interface ApiCall<T> {
+        T run() throws IOException;
+    }
+
+    private <T> T retry(Duration timeout, ApiCall<T> call) throws IOException {
         Duration end = timing.now().plus(timeout);
         while (true) {
             try {
-                NodeList nodes = api.nodes(timeout, timing::sleep);
-                Optional<PeerList> members = members();
-                return nodes.others(
-                        new NodeList.LocalNode(node, ownAddresses.get()),
-                        other -> members.map(list -> list.hasNode(other)).orElse(true),
-                        timing.instant());
+                return call.run();
             } catch (ApiException e) {
                 Duration left = end.minus(timing.now());
                 if (left.isNegative() || left.isZero()) {

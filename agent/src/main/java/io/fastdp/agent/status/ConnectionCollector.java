@@ -88,13 +88,16 @@ record ConnectionCollector(NeighbourPaths links, boolean passwordSet, int podMtu
                 : Optional.empty();
         Optional<String> reason = links.whyNotFastdp(neighbour).map(FallbackReason::text);
         if (carrier == Carrier.NONE) {
-            return reason.map(
-                    any -> new Attributes(Optional.empty(), Optional.empty(), Optional.empty(), reason, endpoint));
+            return reason.map(any -> new Attributes(
+                    Optional.empty(), Optional.empty(), Optional.empty(), reason, endpoint, Optional.empty()));
         }
         int verified = neighbour.size().verified();
         int mtu = carrier == Carrier.SLEEVE ? neighbour.sleeve().mtu() : verified > 0 ? verified : podMtu;
         Optional<Boolean> encrypted = neighbour.isEncrypted() ? Optional.of(true) : Optional.empty();
-        return Optional.of(new Attributes(encrypted, Optional.of(mtu), Optional.of(carrier.text()), reason, endpoint));
+        Optional<Boolean> unheard =
+                carrier == Carrier.FASTDP && !neighbour.heard() ? Optional.of(true) : Optional.empty();
+        return Optional.of(
+                new Attributes(encrypted, Optional.of(mtu), Optional.of(carrier.text()), reason, endpoint, unheard));
     }
 
     /** The info text of a live connection, in Weave Net's columns. */

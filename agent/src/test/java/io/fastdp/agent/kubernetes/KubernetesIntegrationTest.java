@@ -8,6 +8,7 @@ import io.fastdp.agent.status.AgentControl;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -94,6 +95,43 @@ class KubernetesIntegrationTest {
         assertThat(member.others("node-a", Duration.ZERO).count())
                 .as("of a list that cannot be read")
                 .isEqualTo(2);
+    }
+
+    @Test
+    void firstAgentOfANewClusterSetsTheRangeForAll() throws IOException {
+        assertThat(range("node-a", Optional.empty())).hasToString("10.244.0.0/16");
+        list("node-a");
+
+        assertThat(range("node-b", Optional.of("10.9.0.0/16")))
+                .as("with another cluster's state")
+                .hasToString("10.244.0.0/16");
+    }
+
+    @Test
+    void runningClusterKeepsItsRangeAndANewNodeDoesNotGuess() throws IOException {
+        list("node-a");
+        assertThatThrownBy(() -> range("node-b", Optional.empty())).hasMessageContaining("set IPALLOC_RANGE");
+
+        assertThat(range("node-a", Optional.of("10.9.0.0/16"))).hasToString("10.9.0.0/16");
+        assertThat(range("node-b", Optional.empty())).hasToString("10.9.0.0/16");
+    }
+
+    @Test
+    void unreadableKubeadmConfigurationIsNotTakenForNone() throws IOException {
+        server.failing(request -> request.contains("kubeadm") ? Optional.of(Fault.status(403)) : Optional.empty());
+
+        assertThatThrownBy(() -> range("node-a", Optional.empty())).isInstanceOf(ApiException.class);
+        assertThat(api.getOrCreatePeerList().range()).isEmpty();
+    }
+
+    private Cidr range(String node, Optional<String> saved) throws IOException {
+        return member.range(
+                new RangeAgreement(node, saved.map(Cidr::parse), any -> Cidr.parse("10.244.0.0/16")), Duration.ZERO);
+    }
+
+    private void list(String node) throws IOException {
+        StoredPeerList stored = api.getOrCreatePeerList();
+        api.write(stored.with(stored.peerList().with(new ListedPeer(PEER, node))));
     }
 
     @Test

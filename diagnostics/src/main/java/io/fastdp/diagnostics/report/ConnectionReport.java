@@ -54,13 +54,15 @@ public record ConnectionReport(
      * The details of a live connection's overlay. Only the reason and the tunnel are present until an overlay carries frames.
      *
      * @param wireguard the peer's {@code host:port} outside the tunnel, if the connection runs inside WireGuard
+     * @param unheard present while our frames take VXLAN, but no heartbeat of the peer has come that way yet
      */
     public record Attributes(
             Optional<Boolean> encrypted,
             Optional<Integer> mtu,
             Optional<String> name,
             Optional<String> reason,
-            Optional<String> wireguard)
+            Optional<String> wireguard,
+            Optional<Boolean> unheard)
             implements JsonRecord {}
 
     /** Either {@code fastdp} (in the kernel) or {@code sleeve} (in user space); empty until one carries frames. */

@@ -27,6 +27,9 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
     /** The same with the entry of one MAC address, which the caller appends. */
     public static final String PATH_WITH_MAC = PATH + "&mac=";
 
+    /** The table of peers grows with the square of their number. */
+    public static final int MAX_NODES_WITH_TABLES = 100;
+
     /** The agent's HTTP API. */
     @FunctionalInterface
     public interface Pages {
@@ -118,6 +121,12 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
     @Override
     public AgentReport report() throws IOException {
         return parse(agent.get(PATH));
+    }
+
+    /** Returns the report with its tables, unless the network is large. */
+    public static AgentReport withTablesIfSmall(Pages agent) throws IOException {
+        AgentReport brief = parse(agent.get(PATH));
+        return brief.router().unicastRoutes().size() > MAX_NODES_WITH_TABLES ? brief : parse(agent.get("/report"));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.fastdp.controller.overlay;
 
+import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.mesh.MeshConfig;
@@ -8,14 +9,23 @@ import io.fastdp.mesh.wire.Password;
 import io.fastdp.mesh.wire.ProtocolHeader;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Translates the agent's flags into the configuration of the {@code peer-mesh} library. */
 public final class MeshConfigFactory {
+    /** The feature of the handshake by which a joining host notices that the address range has changed. */
+    public static final String RANGE_FEATURE = "AddressRange";
+
     private MeshConfigFactory() {}
 
-    public static MeshConfig of(MeshOptions options, MeshConfig.Identity identity) throws IOException {
-        return MeshConfig.of(identity)
+    public static MeshConfig of(LaunchConfig config, MeshConfig.Identity identity) throws IOException {
+        MeshOptions options = config.mesh();
+        MeshConfig defaults = MeshConfig.of(identity);
+        Map<String, String> features = new HashMap<>(defaults.extraFeatures());
+        config.ipam().range().ifPresent(range -> features.put(RANGE_FEATURE, range.toString()));
+        return defaults.withExtraFeatures(features)
                 .withEndpoint(host(options), options.port())
                 .withSecurity(new MeshConfig.Security(
                         options.password().map(Secret::reveal).map(Password::of),

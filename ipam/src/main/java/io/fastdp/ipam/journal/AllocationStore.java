@@ -5,6 +5,7 @@ import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorChange.MetadataChanged;
 import io.fastdp.ipam.AllocatorChange.RingChanged;
 import io.fastdp.ipam.AllocatorSnapshot;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.journal.JournalFiles.Predecessor;
 import io.fastdp.ipam.journal.SavedChange.Allocation;
 import io.fastdp.ipam.journal.SavedChange.TargetsChanged;
@@ -90,6 +91,17 @@ public final class AllocationStore implements AllocatorService.Store {
                 .snapshot()
                 .filter(snapshot -> !snapshot.ring().isEmpty())
                 .isPresent();
+    }
+
+    /** The range of the ring that an agent would load from this prefix, or import from Weave Net. It changes no file. */
+    public static Optional<Cidr> savedRange(String dbPrefix) {
+        SavedAllocations ours = JournalFiles.ofJournal(dbPrefix).recover().content();
+        return WeaveNetDataLock.read(AgentFile.WEAVE_DATABASE.path(dbPrefix))
+                .filter(theirs -> theirs.snapshot().isPresent() && isNewer(theirs, ours))
+                .orElse(ours)
+                .snapshot()
+                .filter(snapshot -> !snapshot.ring().isEmpty())
+                .flatMap(snapshot -> snapshot.ring().universe().asCidr());
     }
 
     /** Whether an agent holds the files of this prefix. */

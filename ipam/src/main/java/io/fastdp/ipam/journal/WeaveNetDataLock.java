@@ -57,6 +57,11 @@ final class WeaveNetDataLock implements Closeable {
 
     /** The file's content; empty if it does not exist or cannot be read. */
     Optional<SavedAllocations> read() {
+        return read(path);
+    }
+
+    /** The same without the lock. */
+    static Optional<SavedAllocations> read(Path path) {
         if (!Files.exists(path)) {
             return Optional.empty();
         }

@@ -101,6 +101,34 @@ class BootstrapTest {
     }
 
     @Test
+    void newNetworkGetsAPasswordOnceAndKeepsItsConfiguration() throws Exception {
+        List<String> before = files();
+        assertThat(bootstrap("--new", "192.0.2.1").status()).isEqualTo(2);
+        assertThat(bootstrap("--new", "--configuration", "trusted-lan").lines())
+                .singleElement()
+                .asString()
+                .contains("--trusted-subnets");
+        assertThat(bootstrap("--join", "/dev/null").lines())
+                .singleElement()
+                .asString()
+                .contains("is empty");
+        assertThat(files()).isEqualTo(before);
+
+        assertThat(bootstrap("--new").status()).isZero();
+
+        assertThat(root.resolve("etc/fastdp/password")).content().matches("\\w{32}\n");
+        assertThat(config())
+                .contains(
+                        "--min-protocol-version=2 --isolate-subnets --restrict-api",
+                        "WEAVE_PASSWORD_FILE=/etc/fastdp/password");
+        assertThat(bootstrap("--new").lines()).containsExactly("nothing to do");
+        assertThat(bootstrap("--new", "--configuration", "nat").lines())
+                .singleElement()
+                .asString()
+                .contains("already belongs");
+    }
+
+    @Test
     void installsOnceAndRemovesAllOfIt() throws Exception {
         List<String> before = files();
 

@@ -83,6 +83,23 @@ class ChartTest {
     }
 
     @Test
+    void valuesOverrideAConfiguration() throws IOException {
+        String rendered = Manifest.renderChart(
+                "configuration=trusted-lan", "env.EBPF=0", "env.IPALLOC_RANGE=10.9.0.0/16", "passwordSecret=mine");
+        Manifest manifest = Manifest.parse(rendered);
+
+        assertThat(manifest.agent().getEnv()).extracting(EnvVar::getName).doesNotHaveDuplicates();
+        assertThat(texts(manifest.agent().getEnv()))
+                .containsEntry("EBPF", "0")
+                .containsEntry("IPALLOC_RANGE", "10.9.0.0/16");
+        assertThat(rendered).contains("secretName: mine");
+        assertThatThrownBy(() -> Manifest.renderChart("configuration=fast"))
+                .hasMessageContaining("encrypted, nat, trusted-lan");
+        assertThatThrownBy(() -> Manifest.renderChart("configuration=nat", "mode=secondary"))
+                .hasMessageContaining("primary");
+    }
+
+    @Test
     void admissionPolicyIsAnOption() throws IOException {
         assertThat(Manifest.renderChart("admissionPolicy=true")).contains("kind: ValidatingAdmissionPolicyBinding");
         assertThat(Manifest.renderChart("admissionPolicy=off")).doesNotContain("ValidatingAdmissionPolicy");

@@ -19,7 +19,11 @@ public final class DoctorRuns {
 
     /** Returns the doctor's findings, except those about high load and the timeouts that it causes. */
     public static String findings(CommandResult outcome) {
-        String found = outcome.output().replaceFirst("^" + TIMED_OUT, HEALTHY + " but timeouts");
+        return findings(outcome.output());
+    }
+
+    public static String findings(String output) {
+        String found = output.replaceFirst("^" + TIMED_OUT, HEALTHY + " but timeouts");
         String others = found.replaceAll("(?m)^warning: .*" + LOAD + ".*\\R(?: {4}.*\\R)*", "");
         boolean onlyLoad = !others.equals(found) && (others.isEmpty() || others.startsWith("note: "));
         return onlyLoad ? HEALTHY + "\n" + others : others;

@@ -16,6 +16,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.platform.commons.support.AnnotationSupport;
@@ -85,9 +86,15 @@ final class TestClasses {
                 .flatMap(TestClasses::runsIn)
                 .map(allowed -> allowed.contains(configuration))
                 .orElse(true));
+        String wanted = test.getName().endsWith("Bench") ? System.getenv().getOrDefault("FASTDP_E2E_METHODS", "") : "";
+        PostDiscoveryFilter named =
+                each -> FilterResult.includedIf(each.getSource().flatMap(TestClasses::method).stream()
+                        .allMatch(method -> Pattern.compile(wanted)
+                                .matcher(method.getName())
+                                .find()));
         return LauncherDiscoveryRequestBuilder.request()
                 .selectors(selectClass(test))
-                .filters(TagFilter.includeTags(scope.tags()), fits)
+                .filters(TagFilter.includeTags(scope.tags()), fits, named)
                 .build();
     }
 

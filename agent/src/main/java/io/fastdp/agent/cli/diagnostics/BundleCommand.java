@@ -62,9 +62,6 @@ public final class BundleCommand {
             "metrics.txt", "/metrics",
             "policies.txt", "/policy?all=true");
 
-    /** The tables list every pair of nodes, and take about 3 MB at this size. */
-    private static final int MAX_NODES_WITH_TABLES = 100;
-
     /** The maximum number of characters of events in a bundle. Older events are omitted. */
     private static final int MAX_EVENT_CHARS = 6_000_000;
 
@@ -209,7 +206,7 @@ public final class BundleCommand {
     private boolean isLargeCluster(Duration timeout) {
         try {
             JsonField report = JsonField.parse(page(ReportReader.PATH, timeout).getBytes(UTF_8));
-            return report.get("Router").get("UnicastRoutes").listOrEmpty().size() > MAX_NODES_WITH_TABLES;
+            return report.get("Router").get("UnicastRoutes").listOrEmpty().size() > ReportReader.MAX_NODES_WITH_TABLES;
         } catch (IOException e) {
             return false;
         }
@@ -218,7 +215,7 @@ public final class BundleCommand {
     private void requireSmallCluster(Duration timeout) throws IOException {
         if (isLargeCluster(timeout)) {
             throw new IOException("omitted, like the tables of agent/report.json, because the network has more than "
-                    + MAX_NODES_WITH_TABLES + " nodes");
+                    + ReportReader.MAX_NODES_WITH_TABLES + " nodes");
         }
     }
 

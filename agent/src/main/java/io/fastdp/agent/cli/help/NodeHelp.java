@@ -20,6 +20,18 @@ public final class NodeHelp {
                             The containers stay attached, and the kernel keeps forwarding their traffic. Other nodes
                             keep sending to this node for five minutes. Traffic over sleeve, the fallback that passes
                             through the agent, stops at once."""),
+            describe(Command.INVITE, "", "print an invitation for another host")
+                    .text("""
+                            Prints one line for `bootstrap-node --join`. It holds addresses of this node and of its
+                            neighbours, the password, and the settings that the nodes share. Run it as root on any member.""")
+                    .text("""
+                            The invitation is as secret as the password. It admits any number of hosts until the
+                            password changes.""")
+                    .argument("ADDRESS[:PORT]", """
+                            A host name or IP address at which the new host reaches a member, in place of those that
+                            this node knows. A node behind a cloud's NAT does not know its public address.""")
+                    .variable("FASTDP_ENVIRONMENT_FILE", "The agent's settings. Default: `/etc/fastdp/fastdp.env`.")
+                    .example("ssh root@host1 fastdp invite | /opt/fastdp/bootstrap-node --docker --join -"),
             describe(Command.NEW_PASSWORD, "", "print a strong random password")
                     .text("""
                             Prints a random password of 32 letters and digits. Give the same password to every node.

@@ -44,7 +44,8 @@ record AgentStartupWaiter(InstallHost host, AgentClient agent) {
 
     void report(ServiceConfig config, PrintStream out) {
         out.println("the agent runs; 'fastdp status connections' shows its peers");
-        if (allocatorLacksRing()) {
+        // An invitation divides the range of an enrolled host's network.
+        if (!config.isEnrolled() && allocatorLacksRing()) {
             // The page then begins with what the allocator is waiting for.
             page("/status/ipam").flatMap(text -> text.lines().findFirst()).ifPresent(out::println);
         }

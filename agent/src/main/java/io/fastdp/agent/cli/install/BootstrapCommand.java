@@ -1,11 +1,14 @@
 package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.client.AgentClient;
+import io.fastdp.agent.cli.invitation.Invitation;
+import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.node.HandBackCommand;
 import io.fastdp.agent.cli.node.ResetCommand;
+import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.diagnostics.host.ServiceJournal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,11 +25,12 @@ import java.util.Optional;
  */
 public final class BootstrapCommand {
     static final String USAGE = """
-            usage: fastdp bootstrap plan FILE [OPTION ...] | await | ready | reset [--force] | hand-back
+            usage: fastdp bootstrap plan DIRECTORY [OPTION ...] | await | joined | ready | reset [--force] | hand-back
                    internal steps of bootstrap-node; run that script instead\
             """;
 
-    /** The exit status of {@code plan} if it found problems that {@code --force} may override. The JVM itself never exits with it. */
+    /** The exit status of {@code plan} if it found problems that {@code --force} may override, and of {@code joined} if a
+     * connection is not in the kernel. The JVM itself never exits with it. */
     static final int PROBLEMS = 10;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -46,13 +50,12 @@ public final class BootstrapCommand {
             throw new UsageException(USAGE);
         }
         InstallHost host = InstallHost.of(Optional.empty());
-        ServiceConfig config = EnvironmentFile.read(host.path(ServiceConfig.FILE))
-                .map(ServiceConfig::new)
-                .orElse(ServiceConfig.INITIAL);
+        ServiceConfig config = ServiceConfig.of(host);
         AgentClient agent = new AgentClient(config.agentAddress());
         List<String> rest = new ArrayList<>(arguments.subList(1, arguments.size()));
         return switch (arguments.get(0)) {
             case "await" -> await(new AgentStartupWaiter(host, agent), config);
+            case "joined" -> joined(JoinOutcome.await(agent, POLL_INTERVAL));
             case "ready" -> new AgentStartupWaiter(host, agent).isReady() ? Console.OK : Console.FAILED;
             case "reset" -> {
                 rest.addAll(config.resetFlags());
@@ -63,17 +66,30 @@ public final class BootstrapCommand {
         };
     }
 
-    /** Prints the results of the checks, and writes the new environment file to {@code output} for the script to install. */
-    private int plan(Path output, InstallOptions options) {
+    /** Prints the results of the checks, and writes the new files to {@code staging} for the script to install. */
+    private int plan(Path staging, Arguments arguments) {
         try {
-            InstallPlan plan = InstallPlan.of(InstallHost.of(options.root()), options);
+            InstallOptions options = InstallOptions.of(arguments);
+            InstallHost host = InstallHost.of(options.root());
+            if (arguments.option(Option.INSTALL_NEW).isPresent()) {
+                options = new Enrolment(host, options, staging)
+                        .create(NamedConfiguration.parse(arguments.value(Option.INSTALL_NEW)));
+            } else if (arguments.has(Option.INSTALL_JOIN)) {
+                options = new Enrolment(host, options, staging).join(Invitation.read(System.in));
+            }
+            InstallPlan plan = InstallPlan.of(host, options);
             plan.notices().forEach(notice -> notice.print(console.out()));
-            Files.write(output, plan.config().file().content());
+            Files.write(staging.resolve("fastdp.env"), plan.config().file().content());
             return plan.hasProblems() ? PROBLEMS : Console.OK;
-        } catch (IOException e) {
+        } catch (IOException | FlagException e) {
             console.err().println("bootstrap-node: " + e.getMessage());
             return Console.FAILED;
         }
+    }
+
+    private int joined(JoinOutcome outcome) {
+        console.out().println(outcome.line());
+        return outcome.isHealthy() ? Console.OK : outcome.isConnected() ? PROBLEMS : Console.FAILED;
     }
 
     /** On failure, prints only the reason. The script puts it into a message that says whether it rolled back. */

@@ -1,8 +1,10 @@
 package io.fastdp.agent.cli.install;
 
+import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.agent.flag.LaunchFlag;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.stream.Collectors;
  * @param peers the peers to connect to, separated by spaces
  * @param javaHome the directory of a Java runtime that the systemd service would not find by itself
  * @param features the options without a value that were given, such as {@code --cni}
+ * @param network the flags of the network that the host creates or joins
  */
 record InstallOptions(
         Optional<Path> root,
@@ -29,12 +32,16 @@ record InstallOptions(
         Optional<String> peers,
         Optional<String> passwordFile,
         Optional<String> javaHome,
-        Set<Option> features) {
+        Set<Option> features,
+        Optional<NetworkFlags> network) {
 
-    static InstallOptions parse(List<String> arguments) throws UsageException {
-        Set<Option> accepted = EnumSet.range(Option.INSTALL_ROOT, Option.INSTALL_REPLACE_WEAVE);
-        Arguments read =
-                Arguments.parse(arguments, accepted, BootstrapCommand.USAGE).requireWords(0, 0);
+    private static final Set<Option> ACCEPTED = EnumSet.range(Option.INSTALL_ROOT, Option.INSTALL_REPLACE_WEAVE);
+
+    static Arguments parse(List<String> arguments) throws UsageException {
+        return Arguments.parse(arguments, ACCEPTED, BootstrapCommand.USAGE).requireWords(0, 0);
+    }
+
+    static InstallOptions of(Arguments read) {
         return new InstallOptions(
                 nonEmpty(read, Option.INSTALL_ROOT).map(Path::of),
                 nonEmpty(read, Option.INSTALL_RANGE),
@@ -42,7 +49,8 @@ record InstallOptions(
                 nonEmpty(read, Option.INSTALL_PEERS),
                 nonEmpty(read, Option.INSTALL_PASSWORD_FILE),
                 nonEmpty(read, Option.INSTALL_JAVA_HOME),
-                accepted.stream().filter(read::has).collect(Collectors.toSet()));
+                ACCEPTED.stream().filter(read::has).collect(Collectors.toSet()),
+                Optional.empty());
     }
 
     private static Optional<String> nonEmpty(Arguments read, Option option) {
@@ -56,6 +64,20 @@ record InstallOptions(
     /** Returns these options with the given range, unless they have one already. */
     InstallOptions withDefaultRange(String fallback) {
         return new InstallOptions(
-                root, Optional.of(range.orElse(fallback)), flags, peers, passwordFile, javaHome, features);
+                root, Optional.of(range.orElse(fallback)), flags, peers, passwordFile, javaHome, features, network);
+    }
+
+    InstallOptions inNetwork(NetworkFlags shared) {
+        Optional<String> sharedRange = Optional.ofNullable(shared.values().get(LaunchFlag.IPALLOC_RANGE));
+        return new InstallOptions(
+                root, range.or(() -> sharedRange), flags, peers, passwordFile, javaHome, features, Optional.of(shared));
+    }
+
+    InstallOptions withPeers(String others) {
+        return new InstallOptions(root, range, flags, Optional.of(others), passwordFile, javaHome, features, network);
+    }
+
+    InstallOptions withPasswordFile(String file) {
+        return new InstallOptions(root, range, flags, peers, Optional.of(file), javaHome, features, network);
     }
 }

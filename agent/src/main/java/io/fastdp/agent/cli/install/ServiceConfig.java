@@ -2,19 +2,25 @@ package io.fastdp.agent.cli.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.cli.launch.EnvironmentFileCheck;
 import io.fastdp.agent.cli.launch.FlagException;
+import io.fastdp.agent.cli.launch.FlagParser;
+import io.fastdp.agent.cli.launch.FlagValues;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchVariable;
 import io.fastdp.agent.cli.launch.LaunchWarnings;
 import io.fastdp.agent.cli.launch.SettingWarning;
+import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.controller.config.Secret;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.diagnostics.host.SystemdArgument;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,8 +54,15 @@ record ServiceConfig(EnvironmentFile file) {
     private static final String PEERS = "FASTDP_PEERS";
     private static final String PASSWORD_FILE_VARIABLE = "WEAVE_PASSWORD_FILE";
 
+    /** Marks a host that has created or joined its network. {@code --flags} then keeps the flags of that network. */
+    private static final String ENROLLED = "FASTDP_KEEP_NETWORK_FLAGS";
+
     /** The variables that {@code ExecStart} expands after its flags, in that order. */
     static final List<String> UNIT_VARIABLES = List.of(DOCKER, FLAGS, PEERS);
+
+    static ServiceConfig of(InstallHost host) throws IOException {
+        return EnvironmentFile.read(host.path(FILE)).map(ServiceConfig::new).orElse(INITIAL);
+    }
 
     /** Applies the options. Settings for which they have no value stay as they are. */
     ServiceConfig updated(InstallOptions options) {
@@ -58,11 +71,15 @@ record ServiceConfig(EnvironmentFile file) {
                 .or(options::range)
                 .orElseGet(this::range);
         List<String> flags = new ArrayList<>(List.of(LaunchFlag.IPALLOC_RANGE.with(range)));
+        flags.addAll(missingNetworkFlags(options));
         flags.addAll(withoutRange(SystemdArgument.split(options.flags().orElse(file.get(FLAGS)))));
         String peers = SystemdArgument.split(options.peers().orElse(file.get(PEERS))).stream()
                 .map(SystemdArgument::source)
                 .collect(Collectors.joining(" "));
         EnvironmentFile next = file.with(FLAGS, String.join(" ", flags)).with(PEERS, peers);
+        if (options.network().isPresent()) {
+            next = next.withUnquoted(ENROLLED, "1");
+        }
         if (options.javaHome().isPresent()) {
             next = next.with("FASTDP_JAVA_HOME", options.javaHome().get());
         }
@@ -73,6 +90,21 @@ record ServiceConfig(EnvironmentFile file) {
             next = next.without("WEAVE_PASSWORD").withUnquoted(PASSWORD_FILE_VARIABLE, PASSWORD_FILE);
         }
         return new ServiceConfig(next);
+    }
+
+    /** Returns those flags of the network to which the host's own flags give no value. */
+    private List<String> missingNetworkFlags(InstallOptions options) {
+        Map<LaunchFlag, String> shared =
+                new HashMap<>(options.network().orElse(NetworkFlags.NONE).values());
+        if (isEnrolled()) {
+            shared.putAll(NetworkFlags.of(FlagParser.parseValid(SystemdArgument.arguments(file.get(FLAGS))))
+                    .values());
+        }
+        FlagValues own =
+                FlagParser.parseValid(SystemdArgument.arguments(options.flags().orElse(file.get(FLAGS))));
+        return new NetworkFlags(shared)
+                .without(flag -> flag == LaunchFlag.IPALLOC_RANGE || own.isGiven(flag))
+                .arguments();
     }
 
     private static List<String> withoutRange(List<SystemdArgument> words) {
@@ -128,6 +160,29 @@ record ServiceConfig(EnvironmentFile file) {
             variables.put(PASSWORD_FILE_VARIABLE, installed.getPath());
         }
         return LaunchWarnings.of(arguments(newPasswordFile), variables);
+    }
+
+    FlagValues values() throws FlagException {
+        return LaunchCommand.values(arguments(), file.variables());
+    }
+
+    NetworkFlags networkFlags() throws FlagException {
+        return NetworkFlags.of(values());
+    }
+
+    /** Reads the passwords, the oldest first. */
+    List<Secret> passwords(Path root) throws FlagException {
+        Map<String, String> variables = new HashMap<>(file.variables());
+        if (namesPasswordFile()) {
+            variables.put(
+                    PASSWORD_FILE_VARIABLE,
+                    Path.of(root.toString(), file.get(PASSWORD_FILE_VARIABLE)).toString());
+        }
+        return LaunchCommand.passwords(LaunchCommand.values(arguments(), variables));
+    }
+
+    boolean isEnrolled() {
+        return BooleanText.parse(file.get(ENROLLED)).orElse(false);
     }
 
     /** Returns the container address range as written. It is empty if the agent allocates no addresses. */

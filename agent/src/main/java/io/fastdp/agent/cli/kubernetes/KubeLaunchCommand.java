@@ -15,6 +15,7 @@ import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.agent.kubernetes.MembershipMarker;
 import io.fastdp.agent.kubernetes.PeerNameOverride;
+import io.fastdp.agent.kubernetes.RangeAgreement;
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.config.LaunchConfig;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * {@code fastdp kube-launch}: runs the agent in a Kubernetes pod, with options from the environment and peers from the
@@ -105,7 +107,7 @@ public final class KubeLaunchCommand {
         }
         Start start;
         try {
-            start = start(arguments);
+            start = start(withRange(arguments));
             if (variables.isDebug()) {
                 console.err()
                         .println("+ fastdp launch "
@@ -121,6 +123,29 @@ public final class KubeLaunchCommand {
                         console.err(),
                         config -> agent.run(start.complete(config), start.extension()))
                 .run(start.flags());
+    }
+
+    /** Appends the range for which {@code IPALLOC_RANGE=auto} stands. */
+    private List<String> withRange(List<String> arguments) throws FlagException, IOException {
+        FlagValues values = FlagParser.parse(variables.flags("", arguments));
+        if (!values.text(LaunchFlag.IPALLOC_RANGE).equalsIgnoreCase("auto")
+                || variables.role() != NetworkRole.PRIMARY) {
+            return arguments;
+        }
+        Optional<Cidr> saved = AllocationStore.savedRange(values.text(LaunchFlag.DB_PREFIX));
+        Cidr range;
+        try {
+            range = host.cluster()
+                    .range(
+                            new RangeAgreement(variables.nodeName(), saved, KubeadmNetwork::rangeOf),
+                            saved.isPresent() ? API_TIMEOUT_WITH_SAVED_PEERS : API_TIMEOUT);
+        } catch (ApiException e) {
+            range = saved.orElseThrow(
+                    () -> FlagException.fatal("Cannot find out the cluster's address range: " + e.getMessage()));
+            console.err().println("fastdp: keeping the saved range without checking it: " + e.getMessage());
+        }
+        return Stream.concat(arguments.stream(), Stream.of(LaunchFlag.IPALLOC_RANGE.with(range)))
+                .toList();
     }
 
     private Start start(List<String> arguments) throws FlagException, IOException {

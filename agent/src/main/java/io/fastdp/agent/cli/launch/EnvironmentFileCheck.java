@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public final class EnvironmentFileCheck {
     /** The variable in which the unit names its {@code EnvironmentFile}. */
-    static final String VARIABLE = "FASTDP_ENVIRONMENT_FILE";
+    public static final String VARIABLE = "FASTDP_ENVIRONMENT_FILE";
 
     private EnvironmentFileCheck() {}
 

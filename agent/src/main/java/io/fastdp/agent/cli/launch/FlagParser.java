@@ -40,6 +40,18 @@ public final class FlagParser {
         return new FlagParser(arguments).parse();
     }
 
+    /** Returns the valid flags and skips all other arguments, so that a mistake does not prevent its own repair. */
+    public static FlagValues parseValid(List<String> arguments) {
+        FlagParser parser = new FlagParser(arguments);
+        while (true) {
+            try {
+                return parser.parse();
+            } catch (FlagException e) {
+                // The parser resumes after the invalid argument.
+            }
+        }
+    }
+
     private FlagValues parse() throws FlagException {
         List<String> peers = new ArrayList<>();
         Optional<LaunchFlag> precedingSwitch = Optional.empty();

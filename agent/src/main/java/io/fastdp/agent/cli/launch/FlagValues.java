@@ -66,7 +66,7 @@ public final class FlagValues {
         peers = List.copyOf(given);
     }
 
-    List<String> peers() {
+    public List<String> peers() {
         return peers;
     }
 

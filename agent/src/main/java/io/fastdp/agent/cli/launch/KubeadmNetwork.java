@@ -5,6 +5,7 @@ import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.state.StateFile;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.IpPrefix;
@@ -35,6 +36,15 @@ public record KubeadmNetwork(List<String> pods, List<String> services) {
     /** Parses a {@code ClusterConfiguration} or the cache file. */
     static KubeadmNetwork of(String configuration) {
         return new KubeadmNetwork(networks(configuration, "podSubnet"), networks(configuration, "serviceSubnet"));
+    }
+
+    /** Returns the IPv4 pod subnet of a {@code ClusterConfiguration}, or else the default range. */
+    public static Cidr rangeOf(String configuration) {
+        return Cidr.parse(of(configuration).pods().stream()
+                        .filter(each -> !isIpv6(each))
+                        .findFirst()
+                        .orElse(LaunchFlag.IPALLOC_RANGE.defaultValue()))
+                .network();
     }
 
     private static List<String> networks(String configuration, String key) {

@@ -5,6 +5,7 @@ import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
+import io.fastdp.controller.config.Secret;
 import io.fastdp.mesh.Mesh;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -47,8 +48,7 @@ public final class LaunchCommand {
         }
         try {
             EnvironmentFileCheck.ofService(arguments, environment).forEach(LaunchCommand::warn);
-            FlagValues values = FlagParser.parse(arguments);
-            LaunchVariable.apply(environment, values);
+            FlagValues values = values(arguments, environment);
             if (values.on(LaunchFlag.HELP)) {
                 out.print(LaunchUsage.text());
                 return 0;
@@ -82,8 +82,7 @@ public final class LaunchCommand {
      * @throws FlagException if a flag, variable or peer is invalid
      */
     public static LaunchConfig check(List<String> arguments, Map<String, String> environment) throws FlagException {
-        FlagValues values = FlagParser.parse(arguments);
-        LaunchVariable.apply(environment, values);
+        FlagValues values = values(arguments, environment);
         readPassword(values);
         return check(values);
     }
@@ -99,6 +98,20 @@ public final class LaunchCommand {
             }
         }
         return config;
+    }
+
+    /** Parses the flags, with the variables as their defaults. */
+    public static FlagValues values(List<String> arguments, Map<String, String> environment) throws FlagException {
+        FlagValues values = FlagParser.parse(arguments);
+        LaunchVariable.apply(environment, values);
+        return values;
+    }
+
+    /** Reads the passwords that an agent with these values would accept, the oldest first. */
+    public static List<Secret> passwords(FlagValues values) throws FlagException {
+        return PasswordReader.open(values, readPassword(values))
+                .map(source -> source.current().accepted())
+                .orElse(List.of());
     }
 
     /** Reads the password file, if one applies, into {@code --password}. Returns that file. */

@@ -21,8 +21,7 @@ public final class LaunchWarnings {
      */
     public static List<SettingWarning> of(List<String> arguments, Map<String, String> environment)
             throws FlagException {
-        FlagValues values = FlagParser.parse(arguments);
-        LaunchVariable.apply(environment, values);
+        FlagValues values = LaunchCommand.values(arguments, environment);
         return of(values, environment, LaunchCommand.readPassword(values));
     }
 

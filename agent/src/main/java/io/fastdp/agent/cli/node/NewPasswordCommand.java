@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.node;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.controller.config.Secret;
 import java.security.SecureRandom;
 import java.util.List;
 
@@ -26,14 +27,18 @@ public final class NewPasswordCommand {
     /** Prints one password and returns the exit status. */
     public int run(List<String> arguments) throws UsageException {
         Command.NEW_PASSWORD.requireNoArguments(arguments);
+        console.out().println(generate().reveal());
+        // The output usually goes to a file, and a full disk must not look like success.
+        return console.out().checkError() ? console.failed("cannot write the password to standard output") : Console.OK;
+    }
+
+    public static Secret generate() {
         SecureRandom random = new SecureRandom();
         StringBuilder password = new StringBuilder();
         while (password.length() < LENGTH) {
             String alphabet = password.isEmpty() ? LETTERS : LETTERS_AND_DIGITS;
             password.append(alphabet.charAt(random.nextInt(alphabet.length())));
         }
-        console.out().println(password);
-        // The output usually goes to a file, and a full disk must not look like success.
-        return console.out().checkError() ? console.failed("cannot write the password to standard output") : Console.OK;
+        return Secret.of(password.toString());
     }
 }

@@ -16,6 +16,7 @@ public enum Command {
     LAUNCH("[FLAG ...] [PEER[:PORT] ...]"),
     START(""),
     STOP(""),
+    INVITE("[ADDRESS[:PORT] ...]"),
     NEW_PASSWORD(""),
     RESET("", Option.FORCE, Option.STOPPED_BRIDGE, Option.STOPPED_DATAPATH, Option.DB_PREFIX),
     HAND_BACK(

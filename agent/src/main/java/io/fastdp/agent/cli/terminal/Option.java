@@ -131,6 +131,8 @@ public enum Option {
     INSTALL_PEERS("--peers PEERS", ""),
     INSTALL_PASSWORD_FILE("--password-file FILE", ""),
     INSTALL_JAVA_HOME("--java-home DIRECTORY", ""),
+    INSTALL_NEW("--new CONFIGURATION", ""),
+    INSTALL_JOIN("--join", ""),
     INSTALL_CNI("--cni", ""),
     INSTALL_DOCKER("--docker", ""),
     INSTALL_REPLACE_WEAVE("--replace-weave", "");

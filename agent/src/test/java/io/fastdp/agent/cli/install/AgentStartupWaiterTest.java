@@ -92,7 +92,7 @@ class AgentStartupWaiterTest {
         agent.on("GET /dns-address", 200, "172.17.0.1");
         startup()
                 .report(
-                        ServiceConfig.INITIAL.updated(InstallOptions.parse(List.of("--docker"))),
+                        ServiceConfig.INITIAL.updated(InstallOptions.of(InstallOptions.parse(List.of("--docker")))),
                         agent.console().out());
         return agent.out();
     }

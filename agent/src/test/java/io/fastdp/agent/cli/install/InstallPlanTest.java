@@ -315,7 +315,7 @@ class InstallPlanTest {
     private InstallPlan plan(String... options) throws IOException, UsageException {
         InstallHost host = new InstallHost(
                 root, live, command -> Optional.ofNullable(commands.get(String.join(" ", command))), () -> addresses);
-        return InstallPlan.of(host, InstallOptions.parse(List.of(options)));
+        return InstallPlan.of(host, InstallOptions.of(InstallOptions.parse(List.of(options))));
     }
 
     private List<String> notices(String... options) throws IOException, UsageException {

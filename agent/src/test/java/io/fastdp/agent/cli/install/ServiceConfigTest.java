@@ -138,6 +138,16 @@ class ServiceConfigTest {
     }
 
     @Test
+    void flagsOfTheNetworkOutlastNewFlagsOnlyOnAnEnrolledHost() throws UsageException {
+        String installed = "FASTDP_FLAGS='--typo --ebpf --mtu 1400 --restrict-api --log-level=debug'\n";
+        String option = "--flags=--ebpf=false";
+
+        assertThat(text(update(parse(installed + "FASTDP_KEEP_NETWORK_FLAGS=1\n"), option)))
+                .contains("/12 --mtu=1400 --restrict-api --ebpf=false\"");
+        assertThat(text(update(parse(installed), option))).contains("/12 --ebpf=false\"");
+    }
+
+    @Test
     void theUnitFileHasTheFlagsThatAreValidated() throws IOException {
         assertThat(Files.readAllLines(Path.of("../deploy/host/fastdp.service")))
                 .contains("EnvironmentFile=" + ServiceConfig.FILE)
@@ -150,7 +160,7 @@ class ServiceConfigTest {
     }
 
     private static ServiceConfig update(ServiceConfig config, String... options) throws UsageException {
-        return config.updated(InstallOptions.parse(List.of(options)));
+        return config.updated(InstallOptions.of(InstallOptions.parse(List.of(options))));
     }
 
     private static String text(ServiceConfig config) {

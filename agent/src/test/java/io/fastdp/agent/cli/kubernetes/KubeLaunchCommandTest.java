@@ -7,6 +7,7 @@ import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.agent.kubernetes.MembershipMarker;
+import io.fastdp.agent.kubernetes.RangeAgreement;
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.LaunchConfig;
@@ -121,6 +122,15 @@ class KubeLaunchCommandTest {
         environment.put(variable, value);
 
         assertThat(launch().ipam().ipv6().map(Object::toString)).isEqualTo(Optional.ofNullable(range));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'fd00:32::/56,10.244.0.1/16', 10.244.0.0/16", "'', 10.32.0.0/12"})
+    void automaticRangeIsKubeadmsOrTheDefault(String podSubnet, String range) throws IOException {
+        kubeadm = Optional.of("podSubnet: " + podSubnet);
+        environment.put("IPALLOC_RANGE", "auto");
+
+        assertThat(launch().ipam().range()).map(Cidr::toString).contains(range);
     }
 
     @Test
@@ -601,6 +611,11 @@ class KubeLaunchCommandTest {
     }
 
     private final class FakeCluster implements KubernetesClusterClient {
+        @Override
+        public Cidr range(RangeAgreement agreement, Duration timeout) throws IOException {
+            nodes.get(); // is away at the same time
+            return agreement.ofNewCluster().apply(kubeadm.orElse(""));
+        }
 
         @Override
         public Optional<String> kubeadmConfiguration() {

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,6 +25,9 @@ import java.util.TreeMap;
 public record StoredPeerList(PeerList peerList, JsonField configMap) {
     private static final String PREFIX = "kube-peers.weave.works/";
     private static final String PEERS = PREFIX + "peers";
+
+    /** It lacks the prefix, under which earlier releases and Weave Net expect only locks. */
+    public static final String RANGE = "fastdp.io/ipalloc-range";
 
     /** The value of the annotation {@link #PEERS}. */
     private record Listing(List<ListedPeer> peers) implements JsonRecord.Capitalized {}
@@ -55,6 +59,18 @@ public record StoredPeerList(PeerList peerList, JsonField configMap) {
         return new StoredPeerList(changed, configMap);
     }
 
+    /** The address range that agents with {@code IPALLOC_RANGE=auto} have recorded. */
+    public Optional<String> range() {
+        return Optional.ofNullable(ObjectMeta.of(configMap).annotations().get(RANGE));
+    }
+
+    public StoredPeerList withRange(String range) {
+        Map<String, String> annotations =
+                new LinkedHashMap<>(ObjectMeta.of(configMap).annotations());
+        annotations.put(RANGE, range);
+        return new StoredPeerList(peerList, annotated(annotations));
+    }
+
     /** The object to write. */
     JsonField toJson() {
         Map<String, String> annotations =
@@ -62,8 +78,13 @@ public record StoredPeerList(PeerList peerList, JsonField configMap) {
         annotations.keySet().removeIf(StoredPeerList::isLock);
         annotations.put(PEERS, JsonWriter.compact(new Listing(peerList.peers())));
         peerList.locks().forEach((peer, holder) -> annotations.put(PREFIX + peer, holder));
+        return annotated(annotations);
+    }
+
+    private JsonField annotated(Map<String, String> annotations) {
         JsonField metadata =
                 configMap.get("metadata").isObject() ? configMap.get("metadata") : JsonField.root(Map.of());
-        return configMap.with("metadata", metadata.with("annotations", annotations));
+        return configMap.with(
+                "metadata", metadata.with("annotations", annotations).value());
     }
 }

@@ -14,7 +14,7 @@ final class Headlines {
                 Locale.ROOT,
                 """
 
-                * With VXLAN devices, a TCP stream between containers reaches %.0f %% of the throughput of a hand-built tunnel like
+                * With VXLAN devices, TCP between containers reaches %.0f %% of the throughput of a hand-built tunnel like
                   flannel's. On network cards without tunnel offload, it reaches %.0f %%.
                 * With direct routing, it reaches %.0f %% of the throughput of hand-built routes like those of flannel's `host-gw`. The
                   round-trip time is %.0f %% of theirs.
@@ -22,11 +22,11 @@ final class Headlines {
                   round-trip time is %.0f %% of theirs.
 
                 """,
-                Ratio.TUNNEL.percent(results.get(Measure.STREAM_OFFLOAD)).median(),
-                Ratio.TUNNEL.percent(results.get(Measure.STREAM_PLAIN)).median(),
-                Ratio.DIRECT.percent(results.get(Measure.STREAM_OFFLOAD)).median(),
+                Ratio.TUNNEL.percent(results.get(Measure.TCP_OFFLOAD)).median(),
+                Ratio.TUNNEL.percent(results.get(Measure.TCP_PLAIN)).median(),
+                Ratio.DIRECT.percent(results.get(Measure.TCP_OFFLOAD)).median(),
                 Ratio.DIRECT.percent(results.get(Measure.ROUND_TRIP)).median(),
-                Ratio.CACHED_DIRECT.percent(results.get(Measure.STREAM_OFFLOAD)).median(),
+                Ratio.CACHED_DIRECT.percent(results.get(Measure.TCP_OFFLOAD)).median(),
                 Ratio.CACHED_DIRECT.percent(results.get(Measure.ROUND_TRIP)).median());
     }
 }

@@ -11,8 +11,8 @@ class HeadlinesTest {
     @Test
     void eachFigureRelatesItsDataPathToItsOwnBaseline() {
         String text = Headlines.markdown(Map.of(
-                Measure.STREAM_OFFLOAD, rounds(94.6, 182, 384),
-                Measure.STREAM_PLAIN, rounds(98, 150, 300),
+                Measure.TCP_OFFLOAD, rounds(94.6, 182, 384),
+                Measure.TCP_PLAIN, rounds(98, 150, 300),
                 Measure.ROUND_TRIP, rounds(90, 252, 412)));
 
         assertThat(text)

@@ -5,7 +5,7 @@ import io.fastdp.tests.bench.Figures.Interval;
 import java.util.Locale;
 import java.util.Map;
 
-/** Formats the {@link Ratio}s as the table of docs/operate/performance.md, with a column for each measure. */
+/** Formats the {@link Ratio}s as the table of docs/develop/benchmarks.md, with a column for each measure. */
 final class RatioTable {
 
     private RatioTable() {}

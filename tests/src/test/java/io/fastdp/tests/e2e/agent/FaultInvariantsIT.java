@@ -19,6 +19,7 @@ import io.fastdp.tests.lab.faultplan.invariants.FullMesh;
 import io.fastdp.tests.lab.faultplan.invariants.NoGrowth;
 import io.fastdp.tests.lab.faultplan.invariants.NothingLeft;
 import io.fastdp.tests.lab.faultplan.invariants.RangeReclaimed;
+import io.fastdp.tests.lab.faultplan.invariants.ValidInvitation;
 import io.fastdp.tests.lab.faultplan.invariants.WholeRange;
 import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.RunsIn;
@@ -68,6 +69,13 @@ class FaultInvariantsIT {
             expect(run, () -> run.cluster().traffic().checkLoss(run.cluster().violations()), Kind.ISOLATION);
         }
 
+        try (PlanRun run = new PlanRun(
+                "sabotage-password", Plan.parse("nodes 2 no-openvswitch password; check"), Environment::program)) {
+            run.assertPasses();
+            run.checker().limitTo(Duration.ZERO);
+            Lab.shell("rm " + run.cluster().host(1).passwords().file()).orFail();
+            expect(run, () -> run.checker().await(new ValidInvitation(run.cluster())), Kind.INVITATION);
+        }
         assertThat(provoked).containsExactlyInAnyOrder(Kind.values());
     }
 

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the commands of the quick start on Docker hosts, on two hosts with a real systemd and Docker. The hosts have the
- * addresses that the page uses.
+ * names that the page uses.
  *
  * <p>The lab has no Internet access and no SSH server, so four things differ from a reader's hosts: the package is
- * already built, apt has no sources, the busybox image is already there, and {@code scp} is simulated.
+ * already built, apt has no sources, the busybox image is already there, and SSH is simulated.
  */
 @AnyConfiguration
 @Thorough
@@ -35,13 +35,10 @@ class DockerQuickStartIT {
     private static final String IMAGE = "busybox:1.37";
     private static final Pattern PLACE = Pattern.compile("\\*\\*On (host 1|host 2|both hosts)\\*\\*");
 
-    /** Copies to /outbox/USER@HOST/DIRECTORY, from where {@link #deliverCopiedFiles} takes the files. */
-    private static final String SCP = """
-            scp() {
-                local destination=${!#}
-                mkdir -p "/outbox/${destination/:/}"
-                cp "${@:1:$#-1}" "/outbox/${destination/:/}"
-            }
+    /** Stands in for the two calls of host 1, whose results {@link #follow} delivers beforehand. */
+    private static final String SSH = """
+            scp() { [ "$1" = root@host1:/root/fastdp.deb ] && mv /root/delivered "$2/fastdp.deb"; }
+            ssh() { [ "$*" = 'root@host1 fastdp invite' ] && cat /root/invitation; }
             """;
 
     @AutoClose
@@ -65,13 +62,14 @@ class DockerQuickStartIT {
             host.shell("rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*");
             host.shell("cd /tmp\n" + DockerNode.IMAGE + "docker tag box " + IMAGE);
         }
-        host1.shell("mkdir -p /root/clone '/outbox/root@%s'".formatted(host2.address()));
+        host1.shell("mkdir /root/clone");
         Lab.shell("cd '%s' && cp -a --parents dist target/package '%s'"
                         .formatted(Environment.installation().getParent(), host1.file("root/clone")))
                 .orFail();
         terminal1 = host1.terminal();
         terminal2 = host2.terminal();
-        terminal1.paste(SCP + "cd /root/clone");
+        terminal1.paste("cd /root/clone");
+        terminal2.paste(SSH);
     }
 
     @Test
@@ -88,7 +86,15 @@ class DockerQuickStartIT {
     }
 
     private void assertEncryptedPing(String output) {
-        EncryptedPing.assertShownIn(output);
+        EncryptedPing.assertShownIn(output + host2.shell("fastdp status connections"));
+        assertThat(output)
+                .contains("joined: traffic to host1 is encrypted"
+                        + (Environment.encryptedOverlay().equals("fastdp")
+                                ? " and stays in the kernel\n"
+                                : ", but uses sleeve"));
+        assertThat(host2.shell("busybox wget -qO- http://127.0.0.1:6782/status/page"))
+                .containsPattern(
+                        "\"name\":\"demo\",\"subnet\":\"10.32.1.0/24\",\"isolated\":true.*\\[\"web\"][^}]*\"node\":\"host1\"");
         assertThat(host1.shell("ip -brief link show type openvswitch").contains("datapath"))
                 .isEqualTo(Environment.hasOpenvswitch());
         String web = host1.shell("docker inspect -f {{.NetworkSettings.Networks.demo.IPAddress}} web");
@@ -102,9 +108,12 @@ class DockerQuickStartIT {
     private String follow(Page page) {
         StringBuilder output = new StringBuilder();
         for (Page.Block block : page.blocks()) {
+            if (block.commands().contains("ssh ")) {
+                host2.copy(host1.file("root/fastdp.deb").toString(), "root/delivered");
+                host1.invite("", host2);
+            }
             for (Terminal terminal : terminalsFor(block)) {
                 output.append(terminal.paste(block.commands()));
-                deliverCopiedFiles();
             }
         }
         return output.toString();
@@ -121,11 +130,5 @@ class DockerQuickStartIT {
             case "host 2" -> List.of(terminal2);
             default -> List.of(terminal1, terminal2);
         };
-    }
-
-    private void deliverCopiedFiles() {
-        Lab.shell("cd '%s' && find . -type f -exec mv {} '%s'/{} ';'"
-                        .formatted(host1.file("outbox/root@" + host2.address()), host2.file("")))
-                .orFail();
     }
 }

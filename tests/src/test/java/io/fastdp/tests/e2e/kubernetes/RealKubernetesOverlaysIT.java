@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs(Need.KUBERNETES)
 class RealKubernetesOverlaysIT {
     private static final Path OVERLAYS = Path.of("overlays").toAbsolutePath();
+    private static final List<String> CONFIGURATIONS = List.of("encrypted", "trusted-lan", "nat");
 
     @Test
     void eachPresetInstallsAndRemovesLikeItsOverlays() throws IOException {
@@ -35,15 +36,25 @@ class RealKubernetesOverlaysIT {
                 .toList();
 
         assertThat(OVERLAYS.toFile().list())
-                .filteredOn(name -> !List.of("components", "remove").contains(name))
+                .filteredOn(name -> !List.of("components", "remove").contains(name) && !CONFIGURATIONS.contains(name))
                 .containsExactlyInAnyOrderElementsOf(presets);
         for (String preset : presets) {
             Path removal = OVERLAYS.resolve("remove/" + preset);
             assertSame(OVERLAYS.resolve(preset), "preset=" + preset);
+            for (String name : CONFIGURATIONS) {
+                assertSame(OVERLAYS.resolve(name).resolve(preset), "configuration=" + name, "preset=" + preset);
+            }
             assertSame(
                     Files.exists(removal) ? removal : removal.resolveSibling("default"),
                     "preset=" + preset,
                     "remove=true");
+        }
+    }
+
+    @Test
+    void eachConfigurationEqualsItsOverlay() throws IOException {
+        for (String name : CONFIGURATIONS) {
+            assertSame(OVERLAYS.resolve(name), "configuration=" + name);
         }
     }
 

@@ -39,12 +39,20 @@ class RealKubernetesQuickStartIT {
     void quickStartLeadsToAnEncryptedPing() throws IOException {
         startCluster();
 
+        kubernetes.kubectl(
+                "-n",
+                "kube-system",
+                "create",
+                "configmap",
+                "kubeadm-config",
+                "--from-literal=ClusterConfiguration=podSubnet: 10.244.0.0/16");
         EncryptedPing.assertShownIn(follow(page().before("Clean up")));
 
         assertThat(lab.node(1).links().contains("datapath")).isEqualTo(Environment.hasOpenvswitch());
         assertThat(workstation.paste("kubectl get pod web client -o jsonpath='{.items[*].spec.nodeName}'"))
                 .isEqualTo("node01 node02");
         String web = kubernetes.kubectl("get", "pod", "web", "--output=jsonpath={.status.podIP}");
+        assertThat(web).startsWith("10.244.");
         EncryptedPing.assertUnreadableOn(
                 lab,
                 lab.node(1).underlayPort(),
@@ -56,9 +64,11 @@ class RealKubernetesQuickStartIT {
     void quickStartCleansUp() throws IOException {
         startCluster();
 
+        kubernetes.kubectl("apply", "-f", "deploy/admission.yaml");
         follow(page());
 
-        assertThat(kubernetes.kubectl("get", "daemonsets,configmaps,secrets", "--all-namespaces"))
+        assertThat(kubernetes.kubectl(
+                        "get", "daemonsets,configmaps,secrets,validatingadmissionpolicies", "--all-namespaces"))
                 .doesNotContain("weave", "fastdp");
         for (Node node : List.of(lab.node(1), lab.node(2))) {
             assertThat(node.links()).noneMatch(RealKubernetesIT::isOurs);
@@ -77,7 +87,7 @@ class RealKubernetesQuickStartIT {
     private void startCluster() throws IOException {
         kubernetes = RealKubernetes.startWithImage(lab, 2, BusyboxImage.create(lab.directory("busybox")));
         workstation = kubernetes.workstation();
-        workstation.paste("cd '%s'; cp -R '%2$s/deploy' .; ln -s '%2$s/target' ."
+        workstation.paste("cd '%s'; cp -R '%2$s/deploy' '%2$s/overlays' .; ln -s '%2$s/target' ."
                 .formatted(lab.directory("clone"), Environment.installation().getParent()));
     }
 

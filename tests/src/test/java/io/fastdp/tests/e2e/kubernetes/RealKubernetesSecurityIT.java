@@ -42,12 +42,12 @@ class RealKubernetesSecurityIT {
     void lostNodeWithAnOpenWatchIsShutOutAndNeverSeesTheNewPassword() throws IOException {
         RealKubernetes kubernetes = RealKubernetes.start(lab, 3);
         Terminal terminal = kubernetes.workstation();
-        terminal.paste("cd '%s'; cp -R '%s/deploy' .; RANGE=10.32.0.0/12"
+        terminal.paste("cd '%s'; cp -R '%s'/{deploy,overlays} ."
                 .formatted(lab.directory("clone"), Environment.installation().getParent()));
         Page.read("docs/start/quickstart-kubernetes.md")
-                .from("3. Create a password")
+                .from("3. Install fastdp")
                 .blocks()
-                .subList(0, 3)
+                .subList(0, 2)
                 .forEach(block -> terminal.paste(block.commands()));
         Page page = Page.read("docs/operate/password.md").replacing("LOST=node3", "LOST=node03");
         Path watched = Files.createFile(lab.directory("clone").resolve("watched"));

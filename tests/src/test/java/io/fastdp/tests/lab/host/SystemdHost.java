@@ -74,6 +74,24 @@ public final class SystemdHost implements AutoCloseable {
         RunningCommand.run(LIMIT, "cp", file, file(target).toString()).orFail();
     }
 
+    /** Installs the package of {@link Need#PACKAGE}. */
+    public void installPackage() {
+        Need.PACKAGE.assertDeclared();
+        Lab.shell("cp '%s'/fastdp_*.deb '%s'"
+                        .formatted(
+                                Environment.installation().resolveSibling("target/package"), file("root/fastdp.deb")))
+                .orFail();
+        shell("dpkg --install /root/fastdp.deb");
+    }
+
+    /** Puts an invitation into the file {@code /root/invitation} of each guest. */
+    public void invite(String addresses, SystemdHost... guests) {
+        shell("fastdp invite " + addresses + " >/root/issued");
+        for (SystemdHost guest : guests) {
+            guest.copy(file("root/issued").toString(), "root/invitation");
+        }
+    }
+
     /** Runs a line as the host's operator. */
     public CommandResult attempt(String line) {
         return script("run", "sh", "-ec", line);

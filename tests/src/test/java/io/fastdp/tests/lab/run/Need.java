@@ -27,6 +27,7 @@ public enum Need {
     SYSTEMD_ROOT,
     CONTAINERD_2,
     COREDNS,
+    HELM,
     NOMAD,
     /** The program of the first release, which knows no VXLAN devices. */
     FIRST_RELEASE,

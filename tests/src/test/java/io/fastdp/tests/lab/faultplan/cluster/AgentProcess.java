@@ -78,7 +78,14 @@ public final class AgentProcess {
                         .file(host + (host.isCurrent() ? ".log" : "-previous.log"))
                         .toString(),
                 host.program().toString(),
-                "launch",
+                "launch"));
+        command.addAll(arguments());
+        return command;
+    }
+
+    /** Returns the flags and peers of the next agent. */
+    public List<String> arguments() {
+        List<String> command = new ArrayList<>(List.of(
                 "--name=" + host.node().peerName(),
                 "--nickname=" + host,
                 host.dbPrefixFlag(),

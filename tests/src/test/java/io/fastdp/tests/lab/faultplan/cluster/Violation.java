@@ -27,6 +27,7 @@ public record Violation(Kind kind, String detail) {
         STALE_ENTRY,
         UNGUARDED_ADDRESS,
         DOCTOR,
+        INVITATION,
         LOG,
         GROWTH,
         RESET_LEFTOVER,

@@ -1,0 +1,42 @@
+package io.fastdp.agent.cli.install;
+
+import com.google.common.collect.ImmutableList;
+import io.fastdp.agent.cli.invitation.NetworkFlags;
+import io.fastdp.agent.flag.LaunchFlag;
+import java.io.IOException;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The settings of a new network. The chart's {@code configurations.yaml} has their counterparts for Kubernetes. */
+enum NamedConfiguration {
+    ENCRYPTED,
+    TRUSTED_LAN(LaunchFlag.DIRECT_ROUTING, LaunchFlag.EBPF),
+    NAT(LaunchFlag.NAT_TRAVERSAL);
+
+    private final ImmutableList<LaunchFlag> switches;
+
+    NamedConfiguration(LaunchFlag... switches) {
+        this.switches = ImmutableList.copyOf(switches);
+    }
+
+    static NamedConfiguration parse(String name) throws IOException {
+        return Stream.of(values())
+                .filter(each -> each.name().equalsIgnoreCase(name.replace('-', '_')))
+                .findFirst()
+                .orElseThrow(() -> new IOException(
+                        "the configuration \"" + name + "\" is unknown: choose encrypted, trusted-lan or nat"));
+    }
+
+    NetworkFlags flags() {
+        Map<LaunchFlag, String> values = new EnumMap<>(Map.of(
+                LaunchFlag.MIN_PROTOCOL_VERSION,
+                "2",
+                LaunchFlag.RESTRICT_API,
+                "true",
+                LaunchFlag.ISOLATE_SUBNETS,
+                "true"));
+        switches.forEach(flag -> values.put(flag, "true"));
+        return new NetworkFlags(values);
+    }
+}

@@ -1,0 +1,108 @@
+package io.fastdp.agent.cli.invitation;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.fastdp.agent.cli.launch.FlagValues;
+import io.fastdp.agent.flag.LaunchFlag;
+import java.io.IOException;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The values of those launch flags that belong to a network, and not to one host. Immutable. */
+public record NetworkFlags(Map<LaunchFlag, String> values) {
+    public static final NetworkFlags NONE = new NetworkFlags(Map.of());
+
+    /** A host with another value would not work with the members. */
+    private static final Set<LaunchFlag> BINDING = Sets.immutableEnumSet(
+            LaunchFlag.PORT,
+            LaunchFlag.TUNNEL_RANGE,
+            LaunchFlag.IPALLOC_RANGE,
+            LaunchFlag.IPALLOC_DEFAULT_SUBNET,
+            LaunchFlag.FIXED_RANGE,
+            LaunchFlag.IPALLOC_RANGE6,
+            LaunchFlag.IPV6_ONLY,
+            LaunchFlag.MTU,
+            LaunchFlag.SECONDARY,
+            LaunchFlag.ISOLATE_SUBNETS,
+            LaunchFlag.DNS_DOMAIN);
+
+    /** A host takes these over unless it is given other values. */
+    private static final Set<LaunchFlag> INHERITED = Sets.immutableEnumSet(
+            LaunchFlag.NO_DISCOVERY,
+            LaunchFlag.NAT_TRAVERSAL,
+            LaunchFlag.MIN_PROTOCOL_VERSION,
+            LaunchFlag.TRUSTED_SUBNETS,
+            LaunchFlag.REKEY_AFTER,
+            LaunchFlag.DIRECT_ROUTING,
+            LaunchFlag.EBPF,
+            LaunchFlag.MULTICAST_SNOOPING,
+            LaunchFlag.SOURCE_GUARD,
+            LaunchFlag.NO_MASQ6,
+            LaunchFlag.RESTRICT_API);
+
+    private static final Set<LaunchFlag> ALL = Sets.union(BINDING, INHERITED);
+
+    public NetworkFlags {
+        values = Maps.immutableEnumMap(values);
+    }
+
+    /** Selects the values that differ from the defaults. */
+    public static NetworkFlags of(FlagValues all) {
+        Map<LaunchFlag, String> values = Maps.toMap(ALL, flag -> all.text(flag).replaceAll("\\s", ""));
+        return new NetworkFlags(Maps.filterEntries(
+                values, each -> !each.getValue().equals(each.getKey().defaultValue())));
+    }
+
+    /** Reads the result of {@link #byName}. No other flag is accepted, and no value that would need quotes. */
+    static NetworkFlags named(Map<String, String> byName) throws IOException {
+        Map<LaunchFlag, String> values = new EnumMap<>(LaunchFlag.class);
+        for (Map.Entry<String, String> each : byName.entrySet()) {
+            Preconditions.checkArgument(
+                    (each.getKey() + each.getValue()).matches("[\\w.,:/-]*"), "a setting has special characters");
+            values.put(
+                    LaunchFlag.named(each.getKey())
+                            .filter(ALL::contains)
+                            .orElseThrow(() -> new IOException("the invitation sets --" + each.getKey()
+                                    + ", which this release does not take over: upgrade fastdp on this host")),
+                    each.getValue());
+        }
+        return new NetworkFlags(values);
+    }
+
+    Map<String, String> byName() {
+        Map<String, String> byName = new LinkedHashMap<>();
+        values.forEach((flag, value) -> byName.put(flag.flagName(), value));
+        return byName;
+    }
+
+    public String get(LaunchFlag flag) {
+        return values.getOrDefault(flag, flag.defaultValue());
+    }
+
+    public NetworkFlags without(Predicate<LaunchFlag> unwanted) {
+        return new NetworkFlags(Maps.filterKeys(values, flag -> !unwanted.test(flag)));
+    }
+
+    /** Returns a flag whose two values cannot be in one network. */
+    public Optional<LaunchFlag> conflictWith(NetworkFlags other) {
+        return BINDING.stream()
+                .filter(flag -> !get(flag).equals(other.get(flag)))
+                .findFirst();
+    }
+
+    public String argument(LaunchFlag flag) {
+        return flag.kind() == LaunchFlag.Kind.SWITCH && Boolean.parseBoolean(get(flag))
+                ? flag.dashed()
+                : flag.with(get(flag));
+    }
+
+    public List<String> arguments() {
+        return values.keySet().stream().map(this::argument).toList();
+    }
+}

@@ -1,0 +1,19 @@
+# Encrypts with the password in the Secret fastdp-password, and lets only root control the agents.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - patch: |
+      apiVersion: apps/v1
+      kind: DaemonSet
+      metadata: {name: weave-net, namespace: kube-system}
+      spec:
+        template:
+          spec:
+            containers:
+              - name: weave
+                args: [--min-protocol-version=2]
+                env:
+                  - {name: RESTRICT_API, value: "1"}
+                  - {name: WEAVE_PASSWORD_FILE, value: /etc/fastdp/password}
+                volumeMounts: [{name: password, mountPath: /etc/fastdp}]
+            volumes: [{name: password, secret: {secretName: fastdp-password, defaultMode: 256}}]

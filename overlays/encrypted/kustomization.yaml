@@ -1,0 +1,5 @@
+# The configuration encrypted of docs/start/configurations.md. Each subdirectory combines it with a preset.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources: [../../deploy]
+components: [../components/auto-range, ../components/encrypted]
