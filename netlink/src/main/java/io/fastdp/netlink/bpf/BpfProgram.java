@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An eBPF program that classifies frames. It exists as long as this object is open or it is attached. Thread-safe. */
 public final class BpfProgram implements Closeable {
+    /** x86-64 and arm64 allow unaligned access anyway, but user-mode Linux does not know that of its processor. */
+    private static final int BPF_F_ANY_ALIGNMENT = 2;
+
     private static final int BPF_PROG_TYPE_SCHED_CLS = 3;
     private static final int INSTRUCTION_BYTES = 8;
     private static final int LOG_BYTES = 4096;
@@ -76,6 +79,7 @@ public final class BpfProgram implements Closeable {
                 .u32(4, instructions.length / INSTRUCTION_BYTES)
                 .pointer(8, DATA)
                 .pointer(16, log + LOG_BYTES)
+                .u32(44, BPF_F_ANY_ALIGNMENT)
                 .name(48, name);
         int fd = call.run(BpfCall.PROG_LOAD);
         for (int attempt = 1; fd == -Errno.EAGAIN.number() && attempt < LOAD_ATTEMPTS; attempt++) {
