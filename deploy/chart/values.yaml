@@ -9,7 +9,7 @@ mode: primary
 configuration: ""
 
 # The Kubernetes distribution: k3s, rke2, k0s, talos or microk8s. It sets the pod range and the defaults of cni and
-# loadKernelModules, as presets.yaml shows. On a running cluster, keep the range by setting env.IPALLOC_RANGE.
+# loadKernelModules, as presets.yaml shows. To keep the range of a running cluster, set configuration or env.IPALLOC_RANGE.
 preset: ""
 
 # The directories on the nodes in which the container runtime looks for CNI plugins and for their configuration.

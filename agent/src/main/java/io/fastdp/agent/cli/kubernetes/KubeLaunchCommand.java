@@ -133,12 +133,12 @@ public final class KubeLaunchCommand {
             return arguments;
         }
         Optional<Cidr> saved = AllocationStore.savedRange(values.text(LaunchFlag.DB_PREFIX));
+        Optional<Cidr> preset = variables.newClusterRange();
+        var agreement = new RangeAgreement(
+                variables.nodeName(), saved, kubeadm -> preset.orElseGet(() -> KubeadmNetwork.rangeOf(kubeadm)));
         Cidr range;
         try {
-            range = host.cluster()
-                    .range(
-                            new RangeAgreement(variables.nodeName(), saved, KubeadmNetwork::rangeOf),
-                            saved.isPresent() ? API_TIMEOUT_WITH_SAVED_PEERS : API_TIMEOUT);
+            range = host.cluster().range(agreement, saved.isPresent() ? API_TIMEOUT_WITH_SAVED_PEERS : API_TIMEOUT);
         } catch (ApiException e) {
             range = saved.orElseThrow(
                     () -> FlagException.fatal("Cannot find out the cluster's address range: " + e.getMessage()));

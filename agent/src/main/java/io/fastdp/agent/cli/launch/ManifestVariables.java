@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
@@ -75,6 +76,16 @@ public final class ManifestVariables {
     /** Returns the role that {@code SECONDARY_NETWORK} gives the network. */
     public NetworkRole role() throws FlagException {
         return LaunchVariable.SECONDARY_NETWORK.isOn(environment) ? NetworkRole.SECONDARY : NetworkRole.PRIMARY;
+    }
+
+    /** Returns the range that {@code IPALLOC_RANGE=auto} gives a new cluster in place of kubeadm's. */
+    public Optional<Cidr> newClusterRange() throws FlagException {
+        try {
+            return given("NEW_CLUSTER_RANGE")
+                    .map(text -> Cidr.parse(text.strip()).network());
+        } catch (IllegalArgumentException e) {
+            throw FlagException.fatal("NEW_CLUSTER_RANGE: " + e.getMessage() + "; give a network such as 10.42.0.0/16");
+        }
     }
 
     /** Returns the words of {@code EXTRA_ARGS}. */

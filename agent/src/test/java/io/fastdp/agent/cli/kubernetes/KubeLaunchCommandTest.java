@@ -125,8 +125,14 @@ class KubeLaunchCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'fd00:32::/56,10.244.0.1/16', 10.244.0.0/16", "'', 10.32.0.0/12"})
-    void automaticRangeIsKubeadmsOrTheDefault(String podSubnet, String range) throws IOException {
+    @CsvSource({
+        "'', 'fd00:32::/56,10.244.0.1/16', 10.244.0.0/16",
+        "'', '', 10.32.0.0/12",
+        "10.42.0.0/16, '', 10.42.0.0/16"
+    })
+    void automaticRangeIsThePresetsOrKubeadmsOrTheDefault(String preset, String podSubnet, String range)
+            throws IOException {
+        environment.put("NEW_CLUSTER_RANGE", preset);
         kubeadm = Optional.of("podSubnet: " + podSubnet);
         environment.put("IPALLOC_RANGE", "auto");
 
