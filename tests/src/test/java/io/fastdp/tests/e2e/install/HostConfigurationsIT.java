@@ -80,12 +80,14 @@ class HostConfigurationsIT {
         return node;
     }
 
+    /** Like many home routers, this one does not pass ESP. */
     private void moveSecondBehindNat(Node router) {
         Lab.ip("link set %s netns %s name lan", second.uplink(), router.name());
         router.enableForwarding();
         Sites.run(router.name(), """
                 ip address add 192.168.7.1/24 dev lan; ip link set lan up
                 nft 'table ip router { chain out { type nat hook postrouting priority 100; oifname eth0 masquerade; }; }'
+                nft 'table ip router { chain through { type filter hook forward priority 0; ip protocol esp drop; }; }'
                 """);
         second.shell(
                 "ip address flush dev eth0; ip address add 192.168.7.2/24 dev eth0; ip route add default via 192.168.7.1");
