@@ -1,6 +1,7 @@
 package io.fastdp.agent.kubernetes;
 
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.StoredPeerList;
 import java.io.IOException;

@@ -40,7 +40,7 @@ public record Invitation(List<String> addresses, List<Secret> passwords, Network
     private record Content(List<String> addresses, List<String> passwords, Map<String, String> flags)
             implements JsonRecord {}
 
-    /** @throws IllegalArgumentException if a value could not be installed */
+    /** Throws an {@link IllegalArgumentException} if a value could not be installed. */
     public Invitation {
         Preconditions.checkArgument(
                 !addresses.isEmpty() && addresses.size() <= MAX_ADDRESSES, "it needs 1 to %s addresses", MAX_ADDRESSES);

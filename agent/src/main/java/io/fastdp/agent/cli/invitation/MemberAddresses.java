@@ -58,7 +58,7 @@ public final class MemberAddresses {
         return config.mesh().tunnelRange().stream().noneMatch(range -> range.contains(InetAddresses.forString(host)));
     }
 
-    /** @throws IllegalArgumentException if an address is malformed */
+    /** Adds the port where it is missing. Throws an {@link IllegalArgumentException} for a malformed address. */
     public static List<String> withPorts(Stream<String> addresses, int defaultPort) {
         return addresses
                 .map(each -> HostAndPort.fromString(each)
