@@ -29,8 +29,10 @@ public final class BootstrapCommand {
                    internal steps of bootstrap-node; run that script instead\
             """;
 
-    /** The exit status of {@code plan} if it found problems that {@code --force} may override, and of {@code joined} if a
-     * connection is not in the kernel. The JVM itself never exits with it. */
+    /**
+     * The exit status of {@code plan} if it found problems that {@code --force} may override, and of {@code joined} if a
+     * connection is not in the kernel. The JVM itself never exits with it.
+     */
     static final int PROBLEMS = 10;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);

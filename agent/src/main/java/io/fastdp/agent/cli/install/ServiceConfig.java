@@ -240,16 +240,11 @@ record ServiceConfig(EnvironmentFile file) {
         return arguments;
     }
 
-    /** Finds one flag's value. Unlike the agent's parser it skips invalid arguments, which must not prevent a repair or an uninstall. */
+    /** Finds one flag's value. It skips invalid arguments, which must not prevent a repair or an uninstall. */
     static Optional<String> lastValue(List<String> arguments, LaunchFlag flag) {
-        Optional<String> value = Optional.empty();
-        for (int i = 0; i < arguments.size(); i++) {
-            String[] parts = arguments.get(i).split("=", 2);
-            if (names(parts[0], flag) && (parts.length == 2 || i + 1 < arguments.size())) {
-                value = Optional.of(parts.length == 2 ? parts[1] : arguments.get(i + 1));
-            }
-        }
-        return value;
+        return Optional.of(FlagParser.parseValid(arguments))
+                .filter(values -> values.isGiven(flag))
+                .map(values -> values.text(flag));
     }
 
     private static boolean names(String argument, LaunchFlag flag) {
