@@ -46,7 +46,7 @@ class DebianPackageIT {
             List<Path> traces = traces();
 
             assertThat(FakeSystemd.run(node, tools, "dpkg", "--install", file()))
-                    .contains("makes this host a node", PROGRAM + "/bootstrap-node --help", MANUAL + "/README.md");
+                    .contains("bootstrap-node --new", PROGRAM + "/bootstrap-node --help", MANUAL + "/README.md");
             assertThat(node.run(PROGRAM + "/bootstrap-node", "--help").orFail().output())
                     .startsWith("usage: ");
             assertIsTheManual(MANUAL);
