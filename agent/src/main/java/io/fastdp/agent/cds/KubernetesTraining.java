@@ -1,15 +1,20 @@
 package io.fastdp.agent.cds;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
+import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.AttachedContainer;
 import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
+import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
+import io.fastdp.policy.model.PodAndNamespaceReader;
+import io.fastdp.policy.model.PolicyReader;
 import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.table.RuleEncoder;
 import io.fastdp.policy.table.TableDiff;
@@ -29,18 +34,16 @@ import javax.net.ssl.SSLException;
 
 /** The part of the {@link CdsTrainingRun} that loads the classes of an agent on Kubernetes: TLS, HTTP and policies. */
 final class KubernetesTraining {
-    private static final Map<Kind, String> OBJECTS = Map.of(
-            Kind.NAMESPACE, "{'metadata': {'name': 'shop'}}",
-            Kind.POD, """
+    private static final String POD = """
                     {'metadata': {'namespace': 'shop', 'name': 'web', 'labels': {'app': 'web'}},
                      'spec': {'nodeName': 'training'}, 'status': {'phase': 'Running', 'podIP': '10.32.0.2'}}
-                    """,
-            Kind.POLICY, """
+                    """;
+    private static final String POLICY = """
                     {'metadata': {'namespace': 'shop', 'name': 'web'},
                      'spec': {'podSelector': {'matchLabels': {'app': 'web'}}, 'policyTypes': ['Ingress', 'Egress'],
                               'ingress': [{'from': [{'podSelector': {}}], 'ports': [{'port': 80}]}],
                               'egress': [{'to': [{'ipBlock': {'cidr': '192.0.2.0/24'}}]}]}}
-                    """);
+                    """;
 
     private KubernetesTraining() {}
 
@@ -74,10 +77,9 @@ final class KubernetesTraining {
 
     private static void compilePolicy() throws IOException {
         PolicyState state = new PolicyState(CompilerSettings.of("training"));
-        for (Map.Entry<Kind, String> object : OBJECTS.entrySet()) {
-            byte[] json = object.getValue().replace('\'', '"').getBytes(StandardCharsets.UTF_8);
-            state.changed(object.getKey(), Json.read(json));
-        }
+        state.put(new Namespace("shop", Map.of()));
+        state.put(PodAndNamespaceReader.pod(JsonField.root(json(POD)).asLenient(PodObject.class)));
+        state.put(PolicyReader.read(json(POLICY)));
         List.of(Kind.values()).forEach(state::listed);
         state.network(List.of(Range.of(IpPrefix.parse("10.32.0.0/12"))));
         state.attach(new AttachedContainer(
@@ -86,5 +88,9 @@ final class KubernetesTraining {
                 "",
                 List.of(IpPrefix.parse("10.32.0.2/32").address())));
         TableDiff.between(List.of(), state.compile().tables(), new RuleEncoder(true));
+    }
+
+    private static Map<String, Object> json(String text) throws IOException {
+        return Json.read(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
 }

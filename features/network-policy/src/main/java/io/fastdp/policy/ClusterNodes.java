@@ -30,29 +30,26 @@ final class ClusterNodes {
         this.self = self;
     }
 
-    /** Sets what the API server lists for a node, which is nothing if it was deleted. Returns whether that is a change. */
-    boolean put(String name, Map<String, String> labels, Collection<InetAddress> addresses) {
+    /** Sets what the API server lists for a node, which is nothing if it was deleted. */
+    void put(String name, Map<String, String> labels, Collection<InetAddress> addresses) {
         Node node = new Node(Map.copyOf(labels), List.copyOf(addresses));
         Node before = labels.isEmpty() && addresses.isEmpty() ? nodes.remove(name) : nodes.put(name, node);
         if (node.equals(before)) {
-            return false;
+            return;
         }
         if (before != null) {
             before.addresses().forEach(address -> listedBy.remove(address, name));
         }
         addresses.forEach(address -> listedBy.put(address, name));
         version++;
-        return true;
     }
 
-    /** Sets the addresses of the other nodes' bridges, with the names of their nodes. Returns whether that is a change. */
-    boolean setBridges(Map<InetAddress, String> all) {
-        if (bridges.equals(all)) {
-            return false;
+    /** Sets the addresses of the other nodes' bridges, with the names of their nodes. */
+    void setBridges(Map<InetAddress, String> all) {
+        if (!bridges.equals(all)) {
+            bridges = Map.copyOf(all);
+            version++;
         }
-        bridges = Map.copyOf(all);
-        version++;
-        return true;
     }
 
     /** Sets the addresses of all interfaces of this host. The compiled rules ask the kernel instead. */

@@ -1,10 +1,10 @@
 package io.fastdp.policy;
 
-import io.fastdp.base.json.JsonField;
+import com.google.common.collect.ImmutableMap;
 import io.fastdp.base.json.JsonWriter;
-import io.fastdp.kubernetes.objects.ObjectMeta;
+import io.fastdp.kubernetes.watch.ClusterObject;
+import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.table.ContentHash;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -22,15 +22,17 @@ public record ClusterPolicySources(List<String> lines) {
     }
 
     /** Leaves out the resource version, which also changes with an object's status. */
-    static String line(Map<String, Object> object) {
-        ObjectMeta found = ObjectMeta.of(JsonField.root(object));
-        Map<String, Object> metadata = new LinkedHashMap<>();
-        metadata.put("name", found.name());
-        metadata.put("uid", found.uid());
-        Map<String, Object> kept = new LinkedHashMap<>();
-        kept.put("metadata", metadata);
-        kept.put("spec", object.getOrDefault("spec", Map.of()));
-        return JsonWriter.compact(kept);
+    public static String line(ClusterObject policy) {
+        return line(policy.name().name(), policy.uid(), policy.fields().getOrDefault("spec", Map.of()));
+    }
+
+    /** The line of a policy of which only the name is known. It is read back as a policy without rules. */
+    public static String lineOfUnreadable(NamespacedName policy) {
+        return line(policy.name(), "", Map.of());
+    }
+
+    private static String line(String name, String uid, Object spec) {
+        return JsonWriter.compact(ImmutableMap.of("metadata", ImmutableMap.of("name", name, "uid", uid), "spec", spec));
     }
 
     /** The name of the empty chain which shows that the filter table was compiled from these objects. */

@@ -7,7 +7,6 @@ import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PodUid;
-import io.fastdp.policy.model.Policy;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,19 +35,22 @@ final class PolicyObjectCache {
     /** A pod before and after a change. A side is null if the pod does not exist or owns no addresses. */
     record PodChange(@Nullable ActivePod before, @Nullable ActivePod after) {}
 
-    /** All pods of a namespace share its value, which is never empty. */
-    private final Map<String, Optional<Namespace>> namespaces = new HashMap<>();
+    private final Revision podChanges = new Revision();
+    private final Revision otherChanges = new Revision();
 
-    private final Map<NamespacedName, Pod> pods = new HashMap<>();
+    /** All pods of a namespace share its value, which is never empty. */
+    private final Map<String, Optional<Namespace>> namespaces = otherChanges.track(new HashMap<>());
+
+    private final Map<NamespacedName, Pod> pods = podChanges.track(new HashMap<>());
     private final Map<String, Map<NamespacedName, NetworkPolicy>> policies = new HashMap<>();
     /** Sorted copies for readers. The same list is returned until a policy changes. */
     private final Map<String, List<NetworkPolicy>> policyLists = new HashMap<>();
 
-    private final Map<NamespacedName, ClusterPolicy> clusterPolicies = new HashMap<>();
+    private final Map<NamespacedName, ClusterPolicy> clusterPolicies = otherChanges.track(new HashMap<>());
     /** The same in the order of evaluation; null after a change. */
     private @Nullable List<ClusterPolicy> ordered;
 
-    private final Map<Integer, AttachedContainer> attachments = new TreeMap<>();
+    private final Map<Integer, AttachedContainer> attachments = otherChanges.track(new TreeMap<>());
     private final Map<InetAddress, AttachedContainer> attached = new HashMap<>();
     private final Map<NamespacedName, List<AttachedContainer>> attachmentsOfPods = new HashMap<>();
     /** The containers that have floating addresses, as they were reported. */
@@ -59,12 +61,22 @@ final class PolicyObjectCache {
 
     private final Map<NamespacedName, ActivePod> activePods = new HashMap<>();
     /** The uids of the pods that have each fixed address, according to their nodes. */
-    private Map<InetAddress, Set<String>> fixed = Map.of();
+    private final Map<InetAddress, Set<String>> fixed = otherChanges.track(new HashMap<>());
     /** The uids of the pods that are known to be gone, until the watch reports their deletion. */
     private final Map<NamespacedName, PodUid> gone = new HashMap<>();
 
     /** Pods whose owned addresses must be recomputed. */
     private Set<NamespacedName> dirty = new LinkedHashSet<>();
+
+    /** A number that grows with each change of a pod. */
+    long podRevision() {
+        return podChanges.number();
+    }
+
+    /** A number that grows with each change of a namespace, a policy, a container or a fixed address. */
+    long otherRevision() {
+        return otherChanges.number();
+    }
 
     void put(Namespace namespace) {
         if (!Optional.of(namespace).equals(namespaces.get(namespace.name()))) {
@@ -87,30 +99,27 @@ final class PolicyObjectCache {
         }
     }
 
-    /** Returns false if the policy has not changed. */
-    boolean put(Policy policy) {
-        if (policy instanceof ClusterPolicy cluster) {
-            ordered = null;
-            return !cluster.equals(clusterPolicies.put(cluster.name(), cluster));
-        }
-        return put((NetworkPolicy) policy);
+    void put(ClusterPolicy policy) {
+        clusterPolicies.put(policy.name(), policy);
+        ordered = null;
     }
 
-    private boolean put(NetworkPolicy policy) {
+    void removeClusterPolicy(NamespacedName name) {
+        clusterPolicies.remove(name);
+        ordered = null;
+    }
+
+    void put(NetworkPolicy policy) {
         String namespace = policy.name().namespace();
-        Map<NamespacedName, NetworkPolicy> all = policies.computeIfAbsent(namespace, name -> new TreeMap<>());
-        if (policy.equals(all.get(policy.name()))) {
-            return false;
+        Map<NamespacedName, NetworkPolicy> all =
+                policies.computeIfAbsent(namespace, name -> otherChanges.track(new TreeMap<>()));
+        if (!policy.equals(all.get(policy.name()))) {
+            all.put(policy.name(), policy);
+            policyLists.remove(namespace);
         }
-        all.put(policy.name(), policy);
-        policyLists.remove(namespace);
-        return true;
     }
 
-    void removePolicy(NamespacedName name) {
-        if (clusterPolicies.remove(name) != null) {
-            ordered = null;
-        }
+    void removeNetworkPolicy(NamespacedName name) {
         Map<NamespacedName, NetworkPolicy> all = policies.getOrDefault(name.namespace(), Map.of());
         if (all.containsKey(name)) {
             all.remove(name);
@@ -186,12 +195,13 @@ final class PolicyObjectCache {
     }
 
     void setFixedAddresses(Map<InetAddress, Set<String>> uids) {
-        for (InetAddress address : Sets.union(fixed.keySet(), uids.keySet())) {
-            if (!Objects.equals(fixed.get(address), uids.get(address))) {
+        for (InetAddress address : Sets.union(fixed.keySet(), uids.keySet()).immutableCopy()) {
+            Set<String> holders = uids.get(address);
+            Set<String> before = holders == null ? fixed.remove(address) : fixed.put(address, holders);
+            if (!Objects.equals(before, holders)) {
                 dirty.addAll(claims.of(address));
             }
         }
-        fixed = Map.copyOf(uids);
     }
 
     /** The pods that list an address, without those that have lost it to another pod although the API server still lists them. */

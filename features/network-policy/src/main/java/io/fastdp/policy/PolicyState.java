@@ -1,9 +1,6 @@
 package io.fastdp.policy;
 
-import io.fastdp.base.json.JsonField;
 import io.fastdp.firewall.table.AgentTable;
-import io.fastdp.kubernetes.objects.ObjectMeta;
-import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.TableName;
@@ -12,7 +9,10 @@ import io.fastdp.policy.NodePolicyCompiler.Plan;
 import io.fastdp.policy.PolicyObjectCache.PodChange;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.DomainName;
+import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
+import io.fastdp.policy.model.NetworkPolicy;
+import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PodAndNamespaceReader;
 import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyError;
@@ -57,15 +57,20 @@ public final class PolicyState {
     public enum Kind {
         NAMESPACE,
         POD,
-        /** NetworkPolicy and ClusterNetworkPolicy objects, of which only the first have a namespace. */
-        POLICY;
+        NETWORK_POLICY,
+        CLUSTER_POLICY;
+
+        public boolean isPolicy() {
+            return this == NETWORK_POLICY || this == CLUSTER_POLICY;
+        }
 
         /** Paths of the fields that are read, beside name, namespace and uid. */
         public List<String> fields() {
             return switch (this) {
                 case NAMESPACE -> PodAndNamespaceReader.NAMESPACE_FIELDS;
                 case POD -> PodAndNamespaceReader.POD_FIELDS;
-                case POLICY -> List.of("spec"); // an unknown field could make a rule narrower
+                // An unknown field could make a rule narrower.
+                case NETWORK_POLICY, CLUSTER_POLICY -> List.of("spec");
             };
         }
     }
@@ -84,6 +89,28 @@ public final class PolicyState {
         }
     }
 
+    /**
+     * Everything except pods from which a plan is compiled. Equal inputs give equal plans.
+     *
+     * @param objects the revision of namespaces, policies and containers
+     * @param nodes the revision of the nodes; 0 while no policy selects nodes
+     * @param bridges the addresses of the other nodes' bridges; none without cluster policies
+     */
+    private record Inputs(
+            NodeInputs node,
+            long objects,
+            ClusterPolicySources clusterPolicies,
+            long nodes,
+            Set<InetAddress> bridges) {}
+
+    /**
+     * What follows from all cluster policies at one revision.
+     *
+     * @param patterns the patterns of all {@code domainNames}
+     */
+    private record ClusterPolicySummary(
+            long revision, ClusterPolicySources sources, Set<DomainName> patterns, boolean selectsNodes) {}
+
     private final CompilerSettings settings;
     private final String node;
     private final PolicyObjectCache cluster = new PolicyObjectCache();
@@ -97,22 +124,24 @@ public final class PolicyState {
     private List<Range> network = List.of();
     private List<NodeSourceAddress> sources = List.of();
     private NameResolution resolution = NameResolution.NONE;
-    /** The patterns of all {@code domainNames}; null after a change of policies. */
-    private @Nullable Set<DomainName> patterns;
+    private final Revision clusterPolicyChanges = new Revision();
     /** The {@link ClusterPolicySources#line} of each cluster policy. */
-    private final Map<NamespacedName, String> clusterPolicyLines = new TreeMap<>();
-    /** Null after a change of cluster policies. */
-    private @Nullable ClusterPolicySources clusterPolicySources;
+    private final Map<NamespacedName, String> clusterPolicyLines = clusterPolicyChanges.track(new TreeMap<>());
+
+    private ClusterPolicySummary summary = new ClusterPolicySummary(0, ClusterPolicySources.NONE, Set.of(), false);
     /** Pod changes since the last compilation. */
     private List<PodChange> changes = new ArrayList<>();
-    /** Whether the plan must be compiled again for another reason than a change of pods. */
-    private boolean outdated = true;
 
     /** The pods of this node, and those that have one of its {@link #own} addresses. */
     private final Map<NamespacedName, ActivePod> relevant = new HashMap<>();
 
-    private Set<NamespacedName> refused = Set.of();
     private @Nullable Plan plan;
+    private @Nullable Inputs inputsOfPlan;
+
+    /** The inputs at the last call of {@link #revision}, and how often that method has found them changed. */
+    private @Nullable Inputs lastInputs;
+
+    private long inputChanges;
 
     public PolicyState(CompilerSettings settings) {
         node = settings.node();
@@ -126,23 +155,22 @@ public final class PolicyState {
         return settings;
     }
 
-    /** An object was added or changed. */
-    public void changed(Kind kind, Map<String, Object> fields) {
-        JsonField object = JsonField.root(fields);
-        switch (kind) {
-            case NAMESPACE -> cluster.put(PodAndNamespaceReader.namespace(ObjectMeta.of(object)));
-            case POD -> cluster.put(PodAndNamespaceReader.pod(object.asLenient(PodObject.class)));
-            case POLICY -> {
-                Policy policy = Policy.read(fields);
-                outdated |= cluster.put(policy);
-                if (policy instanceof ClusterPolicy) {
-                    String line = ClusterPolicySources.line(fields);
-                    outdated |= !line.equals(clusterPolicyLines.put(policy.name(), line));
-                    clusterPolicySources = null;
-                }
-                patterns = null;
-            }
-        }
+    public void put(Namespace namespace) {
+        cluster.put(namespace);
+    }
+
+    public void put(Pod pod) {
+        cluster.put(pod);
+    }
+
+    public void put(NetworkPolicy policy) {
+        cluster.put(policy);
+    }
+
+    /** @param source the policy's {@link ClusterPolicySources#line} */
+    public void put(ClusterPolicy policy, String source) {
+        cluster.put(policy);
+        clusterPolicyLines.put(policy.name(), source);
     }
 
     /**
@@ -153,20 +181,17 @@ public final class PolicyState {
         switch (kind) {
             case NAMESPACE -> cluster.removeNamespace(name.name());
             case POD -> cluster.removePod(name);
-            case POLICY -> {
-                cluster.removePolicy(name);
-                if (clusterPolicyLines.remove(name) != null) {
-                    clusterPolicySources = null;
-                }
-                patterns = null;
-                outdated = true;
+            case NETWORK_POLICY -> cluster.removeNetworkPolicy(name);
+            case CLUSTER_POLICY -> {
+                cluster.removeClusterPolicy(name);
+                clusterPolicyLines.remove(name);
             }
         }
     }
 
     /** All objects of a kind have been listed. */
     public void listed(Kind kind) {
-        outdated |= listed.add(kind);
+        listed.add(kind);
     }
 
     /**
@@ -180,13 +205,11 @@ public final class PolicyState {
     /** A container was attached. */
     public void attach(AttachedContainer attachment) {
         cluster.attach(attachment);
-        outdated = true;
     }
 
     /** Replaces the uids of the pods that have each fixed address. No other pod's labels apply to such an address. */
     public void fixedAddresses(Map<InetAddress, Set<String>> uids) {
         cluster.setFixedAddresses(uids);
-        outdated = true;
     }
 
     /** Another node has seen that a pod is gone. Its labels no longer apply, even if this node's watch lags. */
@@ -197,7 +220,6 @@ public final class PolicyState {
     /** The container at this port of the bridge was detached. */
     public void detach(int link) {
         cluster.detach(link);
-        outdated = true;
     }
 
     /**
@@ -208,19 +230,18 @@ public final class PolicyState {
         settle();
         relevant.clear();
         cluster.activePods().forEach(this::noteRelevance);
-        outdated = true;
     }
 
     /** Sets the pod network of the whole cluster. */
     public void network(Collection<Range> addresses) {
         network = List.copyOf(addresses);
-        outdated = true;
     }
 
     /** Sets the source addresses with which other nodes reach local pods. */
-    public void sources(Collection<NodeSourceAddress> nodesNow) {
-        sources = List.copyOf(nodesNow);
-        outdated = true;
+    public void sources(List<NodeSourceAddress> nodesNow) {
+        if (!sources.equals(nodesNow)) {
+            sources = List.copyOf(nodesNow);
+        }
     }
 
     /** The node sources, except those whose address now belongs to a pod. */
@@ -231,18 +252,14 @@ public final class PolicyState {
         return valid.size() == sources.size() ? sources : valid;
     }
 
-    /** Sets the labels and addresses of a node, which are empty if it was deleted. Returns whether the tables may change. */
-    public boolean node(String name, Map<String, String> labels, Collection<InetAddress> addresses) {
-        boolean matters = nodes.put(name, labels, addresses) && selectsNodes();
-        outdated |= matters;
-        return matters;
+    /** Sets the labels and addresses of a node, which are empty if it was deleted. */
+    public void node(String name, Map<String, String> labels, Collection<InetAddress> addresses) {
+        nodes.put(name, labels, addresses);
     }
 
-    /** Sets the addresses of the other nodes' bridges, with their names. Returns whether the tables may change. */
-    public boolean bridges(Map<InetAddress, String> all) {
-        boolean matters = nodes.setBridges(all) && !cluster.clusterPolicies().isEmpty();
-        outdated |= matters;
-        return matters;
+    /** Sets the addresses of the other nodes' bridges, with their names. */
+    public void bridges(Map<InetAddress, String> all) {
+        nodes.setBridges(all);
     }
 
     /**
@@ -255,42 +272,41 @@ public final class PolicyState {
 
     /** Returns the same object until a cluster policy changes. */
     public ClusterPolicySources clusterPolicySources() {
-        if (clusterPolicySources == null) {
-            clusterPolicySources = new ClusterPolicySources(List.copyOf(clusterPolicyLines.values()));
-        }
-        return clusterPolicySources;
+        return summary().sources();
     }
 
     /** Whether a policy has a {@code nodes} peer. */
     public boolean selectsNodes() {
-        return cluster.clusterPolicies().stream().anyMatch(ClusterPolicy::selectsNodes);
+        return summary().selectsNodes();
     }
 
     /** Whether a policy has {@code domainNames}. */
     public boolean hasDomainNames() {
-        return !patterns().isEmpty();
+        return !summary().patterns().isEmpty();
     }
 
-    private Set<DomainName> patterns() {
-        if (patterns == null) {
-            patterns = cluster.clusterPolicies().stream()
-                    .flatMap(policy -> policy.destinations(DomainName.class))
-                    .collect(Collectors.toSet());
+    private ClusterPolicySummary summary() {
+        if (summary.revision() != clusterPolicyChanges.number()) {
+            List<ClusterPolicy> all = cluster.clusterPolicies();
+            summary = new ClusterPolicySummary(
+                    clusterPolicyChanges.number(),
+                    new ClusterPolicySources(List.copyOf(clusterPolicyLines.values())),
+                    all.stream()
+                            .flatMap(policy -> policy.destinations(DomainName.class))
+                            .collect(Collectors.toSet()),
+                    all.stream().anyMatch(ClusterPolicy::selectsNodes));
         }
-        return patterns;
+        return summary;
     }
 
-    /** Sets how the addresses of domain names are learnt. Returns whether that is a change. */
-    public boolean nameResolution(NameResolution how) {
-        boolean isChange = !resolution.equals(how);
+    /** Sets how the addresses of domain names are learnt. */
+    public void nameResolution(NameResolution how) {
         resolution = how;
-        outdated |= isChange;
-        return isChange;
     }
 
     /** Takes over the addresses in the previous agent's sets of domain names. Call it before the first compilation. */
     public void adoptNames(Collection<SetSpec> found, long now) {
-        learnt.setPatterns(patterns());
+        learnt.setPatterns(summary().patterns());
         learnt.adopt(found, now);
     }
 
@@ -305,6 +321,26 @@ public final class PolicyState {
         return learnt;
     }
 
+    /**
+     * A number that grows whenever {@link #compile} may give another result. The addresses of domain names do not count,
+     * because they reach the kernel without a compilation.
+     */
+    public long revision() {
+        Inputs now = inputs(Set.of(), sources);
+        inputChanges += now.equals(lastInputs) ? 0 : 1;
+        lastInputs = now;
+        return inputChanges + cluster.podRevision();
+    }
+
+    private Inputs inputs(Set<NamespacedName> without, List<NodeSourceAddress> nodeSources) {
+        return new Inputs(
+                new NodeInputs(isComplete(), without, own, network, nodeSources, resolution),
+                cluster.otherRevision(),
+                clusterPolicySources(),
+                selectsNodes() ? nodes.version() : 0,
+                clusterPolicyLines.isEmpty() ? Set.of() : nodes.bridges());
+    }
+
     /** The tables of this node. */
     public Desired compile() {
         return compile(Set.of());
@@ -317,20 +353,16 @@ public final class PolicyState {
      */
     public Desired compile(Set<NamespacedName> without) {
         settle();
-        outdated |= !refused.equals(without) || changes.stream().anyMatch(this::concernsPlan);
-        refused = Set.copyOf(without);
         podSets.update(changes);
-        if (outdated || plan == null) {
-            plan = compiler.compile(
-                    cluster,
-                    podsOfPlan(),
-                    new NodeInputs(isComplete(), refused, own, network, validSources(), resolution));
+        Inputs inputs = inputs(Set.copyOf(without), validSources());
+        if (plan == null || !inputs.equals(inputsOfPlan) || changes.stream().anyMatch(this::concernsPlan)) {
+            plan = compiler.compile(cluster, podsOfPlan(), inputs.node());
             if (!clusterPolicyLines.isEmpty()) {
                 plan.filter().add(Chain.of(clusterPolicySources().stamp(), List.of()));
             }
             podSets.keep(plan.filter().podSets(), cluster.activePods());
-            learnt.setPatterns(patterns());
-            outdated = false;
+            learnt.setPatterns(summary().patterns());
+            inputsOfPlan = inputs;
         }
         Set<InetAddress> released = released();
         changes = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.fastdp.policy;
 
 import static io.fastdp.policy.model.Trees.policy;
 import static io.fastdp.policy.model.Trees.tree;
+import static io.fastdp.policy.testing.StateFeeder.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.nft.FieldValue;
@@ -32,14 +33,15 @@ class AntiSpoofingTableTest {
 
     private static PolicyState state(boolean multicast) {
         PolicyState state = new PolicyState(new CompilerSettings("here", multicast, true));
-        state.changed(Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
+        feed(state, Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
         for (String name : List.of("web", "free")) {
-            state.changed(
+            feed(
+                    state,
                     Kind.POD,
                     tree("{'metadata': {'namespace': 'shop', 'name': '" + name + "', 'labels': {'app': '" + name
                             + "'}}, 'spec': {'nodeName': 'here'}}"));
         }
-        state.changed(Kind.POLICY, policy("web", "{'podSelector': {'matchLabels': {'app': 'web'}}}"));
+        feed(state, Kind.NETWORK_POLICY, policy("web", "{'podSelector': {'matchLabels': {'app': 'web'}}}"));
         for (Kind kind : Kind.values()) {
             state.listed(kind);
         }

@@ -2,6 +2,7 @@ package io.fastdp.policy;
 
 import static io.fastdp.policy.model.Trees.policy;
 import static io.fastdp.policy.model.Trees.tree;
+import static io.fastdp.policy.testing.StateFeeder.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.nft.FieldValue;
@@ -59,9 +60,9 @@ class PolicyStateTest {
     }
 
     private void addShop() {
-        state.changed(Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
-        state.changed(Kind.POD, pod("web", "1", "here", "{'app': 'web'}", WEB));
-        state.changed(Kind.POD, pod("client", "2", "there", "{'app': 'client'}", CLIENT));
+        feed(state, Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
+        feed(state, Kind.POD, pod("web", "1", "here", "{'app': 'web'}", WEB));
+        feed(state, Kind.POD, pod("client", "2", "there", "{'app': 'client'}", CLIENT));
         listAll();
     }
 
@@ -80,7 +81,7 @@ class PolicyStateTest {
 
     @Test
     void everythingIsClosedUntilAllKindsAreListed() {
-        state.changed(Kind.POD, pod("web", "1", "here", "{}", WEB));
+        feed(state, Kind.POD, pod("web", "1", "here", "{}", WEB));
         state.listed(Kind.POD);
 
         assertThat(state.isComplete()).isFalse();
@@ -95,33 +96,33 @@ class PolicyStateTest {
     @Test
     void podThatIsGoneLosesItsLabelsAheadOfTheWatchAndMayReturnAfterItsDeletion() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
         NamespacedName name = new NamespacedName("shop", "client");
         Map<String, Object> client = pod("client", "2", "elsewhere", "{'app': 'client'}", CLIENT);
         state.podIsGone(name, "an earlier uid");
         assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
 
         state.podIsGone(name, "2");
-        state.changed(Kind.POD, client);
+        feed(state, Kind.POD, client);
         assertThat(refusal(state.compile(), CLIENT, WEB)).isPresent();
 
         // A static pod returns with the same uid.
         state.deleted(Kind.POD, name);
-        state.changed(Kind.POD, client);
+        feed(state, Kind.POD, client);
         assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
     }
 
     @Test
     void fixedAddressLosesItsLabelsWhenItsNodeAnnouncesAnotherPod() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
         state.fixedAddresses(Map.of(CLIENT, Set.of("2")));
         assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
 
         state.fixedAddresses(Map.of(CLIENT, Set.of("3")));
         assertThat(refusal(state.compile(), CLIENT, WEB)).isPresent();
 
-        state.changed(Kind.POD, pod("heir", "3", "elsewhere", "{'app': 'client'}", CLIENT));
+        feed(state, Kind.POD, pod("heir", "3", "elsewhere", "{'app': 'client'}", CLIENT));
         assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
     }
 
@@ -134,7 +135,7 @@ class PolicyStateTest {
                 .as("there is no policy that could isolate it")
                 .isEmpty();
 
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
 
         assertThat(refusal(state.compile(), OTHER, CLIENT)).contains("egress of an unknown pod");
         assertThat(refusal(state.compile(), CLIENT, OTHER)).contains("ingress of an unknown pod");
@@ -145,7 +146,8 @@ class PolicyStateTest {
                 .isEqualTo(ConnectionVerdict.Reason.UNKNOWN_POD);
 
         // The API server lists a pod's address long after its container got it.
-        state.changed(
+        feed(
+                state,
                 Kind.POD,
                 tree("{'metadata': {'namespace': 'shop', 'name': 'late', 'uid': '3'}, 'spec': {'nodeName': 'here'}}"));
 
@@ -155,7 +157,7 @@ class PolicyStateTest {
     @Test
     void containerDoesNotGetTheLabelsOfAnEarlierPodWithTheSameName() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
         NamespacedName client = new NamespacedName("shop", "client");
         state.attach(new AttachedContainer(7, Optional.of(client), "next", List.of(OTHER)));
 
@@ -165,18 +167,18 @@ class PolicyStateTest {
     @Test
     void floatingAddressHasItsHoldersPoliciesUnlessAnotherPodHasIt() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
         InetAddress outside = address("192.0.2.1");
         state.attach(new AttachedContainer(
                 7, Optional.of(new NamespacedName("shop", "web")), "1", List.of(WEB, OTHER), Set.of(OTHER)));
         assertThat(refusal(state.compile(), outside, OTHER)).isPresent();
 
-        state.changed(Kind.POD, pod("other", "3", "there", "{'app': 'client'}", OTHER));
+        feed(state, Kind.POD, pod("other", "3", "there", "{'app': 'client'}", OTHER));
 
         assertThat(refusal(state.compile(), outside, OTHER)).isEmpty();
         assertThat(refusal(state.compile(), OTHER, WEB)).isEmpty();
 
-        state.changed(Kind.POD, pod("other", "3", "there", "{'app': 'client'}", address("10.2.0.3")));
+        feed(state, Kind.POD, pod("other", "3", "there", "{'app': 'client'}", address("10.2.0.3")));
 
         assertThat(refusal(state.compile(), outside, OTHER)).isPresent();
     }
@@ -219,13 +221,13 @@ class PolicyStateTest {
     @Test
     void egressHasBaseChainsOnlyWhileAPolicySelectsALocalPod() {
         addShop();
-        state.changed(Kind.POLICY, policy("client", "{'podSelector': {'matchLabels': {'app': 'client'}}}"));
+        feed(state, Kind.NETWORK_POLICY, policy("client", "{'podSelector': {'matchLabels': {'app': 'client'}}}"));
         assertThat(baseChains()).containsExactlyInAnyOrder("ingress", "ingress-ipvs");
 
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
         assertThat(baseChains()).containsExactlyInAnyOrder("egress", "egress-ipvs", "ingress", "ingress-ipvs");
 
-        state.deleted(Kind.POLICY, new NamespacedName("shop", "web"));
+        state.deleted(Kind.NETWORK_POLICY, new NamespacedName("shop", "web"));
         assertThat(baseChains()).containsExactlyInAnyOrder("ingress", "ingress-ipvs");
     }
 
@@ -234,7 +236,10 @@ class PolicyStateTest {
     void onlyTheHostsOwnConnectionsCarryTheLabel(boolean hasIsolatedPod) {
         addShop();
         state.network(List.of(FilterChains.range("10.0.0.0/8")));
-        state.changed(Kind.POLICY, policy("web", hasIsolatedPod ? FROM_CLIENTS : FROM_CLIENTS.replace("web", "db")));
+        feed(
+                state,
+                Kind.NETWORK_POLICY,
+                policy("web", hasIsolatedPod ? FROM_CLIENTS : FROM_CLIENTS.replace("web", "db")));
         PacketFilter filter = new PacketFilter(state.compile().tables());
 
         Packet own = syn(address("10.1.0.254"), CLIENT).with(Field.SOURCE_TYPE, Field.OWN_ADDRESS);
@@ -257,10 +262,10 @@ class PolicyStateTest {
     @Test
     void addressOfTwoPodsBelongsToTheLatest() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
         assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
 
-        state.changed(Kind.POD, pod("heir", "3", "there", "{'app': 'heir'}", CLIENT));
+        feed(state, Kind.POD, pod("heir", "3", "there", "{'app': 'heir'}", CLIENT));
         Desired both = state.compile();
 
         assertThat(refusal(both, CLIENT, WEB)).contains("ingress");
@@ -274,19 +279,20 @@ class PolicyStateTest {
     @Test
     void lateUpdateOfATerminatingPodDoesNotReclaimItsAddress() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
-        state.changed(Kind.POD, pod("heir", "3", "there", "{'app': 'heir'}", CLIENT));
-        state.changed(Kind.POD, pod("client", "2", "there", "{'app': 'client', 'more': 'x'}", CLIENT));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.POD, pod("heir", "3", "there", "{'app': 'heir'}", CLIENT));
+        feed(state, Kind.POD, pod("client", "2", "there", "{'app': 'client', 'more': 'x'}", CLIENT));
 
         assertThat(refusal(state.compile(), CLIENT, WEB)).contains("ingress");
     }
 
     @Test
     void podOfAnUnknownNamespaceIsNoPeer() {
-        state.changed(Kind.POD, pod("web", "1", "here", "{'app': 'web'}", WEB));
-        state.changed(Kind.POD, pod("client", "2", "there", "{'app': 'client'}", CLIENT));
-        state.changed(
-                Kind.POLICY,
+        feed(state, Kind.POD, pod("web", "1", "here", "{'app': 'web'}", WEB));
+        feed(state, Kind.POD, pod("client", "2", "there", "{'app': 'client'}", CLIENT));
+        feed(
+                state,
+                Kind.NETWORK_POLICY,
                 policy(
                         "web",
                         "{'ingress': [{'from': [{'namespaceSelector': {'matchExpressions':"
@@ -295,7 +301,7 @@ class PolicyStateTest {
 
         assertThat(refusal(state.compile(), CLIENT, WEB)).isPresent();
 
-        state.changed(Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
+        feed(state, Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
 
         assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
     }
@@ -303,7 +309,7 @@ class PolicyStateTest {
     @Test
     void podsOfARefusedPolicyAreClosed() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
 
         Desired without = state.compile(Set.of(new NamespacedName("shop", "web")));
 
@@ -315,10 +321,10 @@ class PolicyStateTest {
     @Test
     void changeOfAPodOnAnotherNodeChangesOneElement() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
         Desired before = state.compile();
 
-        state.changed(Kind.POD, pod("more", "4", "there", "{'app': 'client'}", OTHER));
+        feed(state, Kind.POD, pod("more", "4", "there", "{'app': 'client'}", OTHER));
         Desired after = state.compile();
 
         List<NftElement> other = List.of(NftElement.of(FieldValue.address(OTHER)));
@@ -339,8 +345,8 @@ class PolicyStateTest {
         addShop();
         Desired before = state.compile();
 
-        state.changed(Kind.POLICY, policy("client", "{'podSelector': {'matchLabels': {'app': 'client'}}}"));
-        state.changed(Kind.POD, pod("more", "4", "there", "{'app': 'client'}", OTHER));
+        feed(state, Kind.NETWORK_POLICY, policy("client", "{'podSelector': {'matchLabels': {'app': 'client'}}}"));
+        feed(state, Kind.POD, pod("more", "4", "there", "{'app': 'client'}", OTHER));
 
         assertThat(TableDiff.between(before.tables(), state.compile().tables(), new RuleEncoder(true)))
                 .isEmpty();
@@ -349,12 +355,12 @@ class PolicyStateTest {
     @Test
     void equalContentGetsEqualNamesInTheNextAgent() {
         addShop();
-        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
         PolicyState next = new PolicyState(SETTINGS);
-        next.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
-        next.changed(Kind.POD, pod("client", "2", "there", "{'app': 'client'}", CLIENT));
-        next.changed(Kind.POD, pod("web", "1", "here", "{'app': 'web'}", WEB));
-        next.changed(Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
+        feed(next, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
+        feed(next, Kind.POD, pod("client", "2", "there", "{'app': 'client'}", CLIENT));
+        feed(next, Kind.POD, pod("web", "1", "here", "{'app': 'web'}", WEB));
+        feed(next, Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
         for (Kind kind : Kind.values()) {
             next.listed(kind);
         }
@@ -364,7 +370,7 @@ class PolicyStateTest {
 
     @Test
     void problemsOfPoliciesAreReported() {
-        state.changed(Kind.POLICY, policy("web", "{'ingress': [{'ports': [{'protocol': 'ICMP'}]}]}"));
+        feed(state, Kind.NETWORK_POLICY, policy("web", "{'ingress': [{'ports': [{'protocol': 'ICMP'}]}]}"));
 
         assertThat(state.problems())
                 .singleElement()

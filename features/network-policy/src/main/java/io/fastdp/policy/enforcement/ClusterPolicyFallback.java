@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  */
 final class ClusterPolicyFallback implements WatchListener {
     private final WatchListener listener;
-    private final Consumer<String> onRefusal;
+    private final Consumer<Optional<String>> onRefusal;
     /** Whether the saved policies reproduce the rules in the kernel. If not, only a real list may replace those. */
     private final boolean isUsable;
     /** The saved policies about which the server has said nothing yet. */
@@ -38,9 +38,10 @@ final class ClusterPolicyFallback implements WatchListener {
      * Reports nothing yet.
      *
      * @param saved the result of {@link InheritedRules#lastKnown}
-     * @param onRefusal receives the text for the operator, which is blank when the refusal has ended
+     * @param onRefusal receives the text for the operator, or nothing when the refusal has ended
      */
-    ClusterPolicyFallback(Optional<ClusterPolicySources> saved, WatchListener listener, Consumer<String> onRefusal) {
+    ClusterPolicyFallback(
+            Optional<ClusterPolicySources> saved, WatchListener listener, Consumer<Optional<String>> onRefusal) {
         this.listener = listener;
         this.onRefusal = onRefusal;
         this.isUsable = saved.isPresent();
@@ -90,23 +91,23 @@ final class ClusterPolicyFallback implements WatchListener {
     public void forbidden(Instant since, String why) {
         listener.reconnected(); // the server answers, so new pods can rely on the other watches
         if (isListed || isUsable) {
-            onRefusal.accept(
-                    "ClusterNetworkPolicy objects cannot be read, so new and changed ones are not enforced: " + why);
+            onRefusal.accept(Optional.of(
+                    "ClusterNetworkPolicy objects cannot be read, so new and changed ones are not enforced: " + why));
             unconfirmed.values().stream()
                     .filter(policy -> reported.add(policy.name()))
                     .forEach(listener::added);
             listener.listed();
         } else {
-            onRefusal.accept(
+            onRefusal.accept(Optional.of(
                     "ClusterNetworkPolicy objects cannot be read, and the previous agent did not save those in force,"
                             + " so no policy is updated until the permission is granted or their CRD is deleted: "
-                            + why);
+                            + why));
         }
     }
 
     @Override
     public void reconnected() {
         listener.reconnected();
-        onRefusal.accept("");
+        onRefusal.accept(Optional.empty());
     }
 }

@@ -31,12 +31,14 @@ final class EnforcementPreconditions {
         this.errors = errors;
     }
 
-    /** Checks again; returns whether nftables has just become available. */
-    boolean check() {
-        boolean lacked = lack.isPresent();
+    void check() {
         lack = tables.missingFeature();
         unfiltered = host.whyUnfiltered().or(bridged::reconcile);
-        return lacked && lack.isEmpty();
+    }
+
+    /** Whether the kernel could take the tables at the last check. */
+    boolean hasNftables() {
+        return lack.isEmpty();
     }
 
     /** The first unmet precondition; empty if policies can be enforced. */

@@ -121,18 +121,18 @@ final class NameLearner implements Closeable {
         reconcile();
     }
 
-    /** Returns whether the tables must be written again. */
-    private boolean reconcile() {
+    private void reconcile() {
         isActive = state.hasDomainNames();
         if (!isActive) {
             close();
         } else if (!isHolding() && (listenerError.isEmpty() || retry.isDue(nanoClock.getAsLong()))) {
             listen();
         }
-        return state.nameResolution(new NameResolution(servers(), !configured.isEmpty(), isHolding()));
+        state.nameResolution(new NameResolution(servers(), !configured.isEmpty(), isHolding()));
     }
 
-    private Set<InetAddress> servers() {
+    /** The DNS servers whose answers count. */
+    Set<InetAddress> servers() {
         return configured.isEmpty() ? discovered.orElse(inherited) : configured;
     }
 
@@ -203,12 +203,12 @@ final class NameLearner implements Closeable {
     }
 
     /** Whether the kernel lacks addresses that the next write of the tables will add. */
-    boolean isDirty() {
+    boolean hasFailedUpdate() {
         return hasFailedUpdate;
     }
 
-    /** The periodic check: expires addresses, and retries what has failed. Returns whether the tables must be written. */
-    boolean check() {
+    /** The periodic check: expires addresses, and retries what has failed. */
+    void check() {
         long now = nanoClock.getAsLong();
         if (inUse.isEmpty() && now - expiryDue >= 0) {
             expiryDue = now + EXPIRY_INTERVAL;
@@ -220,7 +220,9 @@ final class NameLearner implements Closeable {
             state.learnt().expire(expiryDue - EXPIRY_INTERVAL, lookup.join());
             commit();
         });
-        return isActive && reconcile();
+        if (isActive) {
+            reconcile();
+        }
     }
 
     /** If conntrack cannot be read completely, all addresses count as being in use. */

@@ -26,8 +26,6 @@ final class NodeSourceTracker {
     /** By the names of nodes. */
     private final Map<String, List<InetAddress>> listed = new HashMap<>();
 
-    private List<NodeSourceAddress> reported = List.of();
-
     NodeSourceTracker(PolicyHost.Network host, PolicyState state) {
         this.host = host;
         this.state = state;
@@ -42,10 +40,10 @@ final class NodeSourceTracker {
         }
     }
 
-    /** Recomputes the pairs; returns whether they changed, so that the tables must be rewritten. */
-    boolean refresh() {
+    /** Recomputes the pairs. */
+    void refresh() {
         Map<InetAddress, String> bridges = host.bridges(this::nodeAt);
-        boolean bridgesMatter = state.bridges(bridges);
+        state.bridges(bridges);
         List<NodeSourceAddress> now = bridges.entrySet().stream()
                 .filter(bridge -> !bridge.getKey().isLinkLocalAddress())
                 .map(bridge -> new NodeSourceAddress(
@@ -56,12 +54,7 @@ final class NodeSourceTracker {
                                 .toList()))
                 .filter(source -> !source.listed().isEmpty())
                 .toList();
-        if (now.equals(reported)) {
-            return bridgesMatter;
-        }
-        reported = now;
         state.sources(now);
-        return true;
     }
 
     /** Returns the node with this internal address, unless several nodes list it. */

@@ -70,6 +70,10 @@ final class NpcHandover {
         return pods.isEmpty() ? Optional.empty() : Optional.of(pods.first());
     }
 
+    boolean isHookedToController() {
+        return hooks == HookState.TO_NPC;
+    }
+
     /** Starts to put the firewall hooks into this state, unless they are in it; returns whether they are. */
     boolean setHooks(HookState wanted) {
         if (hooks == wanted) {

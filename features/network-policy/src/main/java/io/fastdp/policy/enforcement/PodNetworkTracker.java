@@ -21,13 +21,12 @@ final class PodNetworkTracker {
         this.state = state;
     }
 
-    /** Returns whether {@link #refresh} would change something. Only one in several calls asks the host. */
-    boolean isStale() {
-        if (--callsUntilCheck > 0) {
-            return false;
+    /** Only one in several calls asks the host. */
+    void refreshIfDue() {
+        if (--callsUntilCheck <= 0) {
+            callsUntilCheck = CALLS_PER_CHECK;
+            refresh();
         }
-        callsUntilCheck = CALLS_PER_CHECK;
-        return !host.ownNetworks().equals(own) || !host.podNetworks().equals(all);
     }
 
     void refresh() {

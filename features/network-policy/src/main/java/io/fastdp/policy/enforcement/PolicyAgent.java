@@ -152,12 +152,12 @@ public final class PolicyAgent implements PolicyControl {
 
     @Override
     public void setFixedAddresses(Map<InetAddress, Set<String>> uids) {
-        inbox.put(() -> enforcer.update(state -> state.fixedAddresses(uids)));
+        inbox.put(() -> enforcer.state().fixedAddresses(uids));
     }
 
     @Override
     public void forgetPod(NamespacedName name, String uid) {
-        inbox.put(() -> enforcer.update(state -> state.podIsGone(name, uid)));
+        inbox.put(() -> enforcer.state().podIsGone(name, uid));
     }
 
     @Override

@@ -1,9 +1,6 @@
 package io.fastdp.policy.enforcement;
 
 import com.google.common.base.Suppliers;
-import io.fastdp.base.json.JsonField;
-import io.fastdp.kubernetes.objects.PodObject;
-import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftEvent;
 import io.fastdp.policy.ClusterPolicySources;
@@ -15,8 +12,11 @@ import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.blocked.DenyRule;
 import io.fastdp.policy.blocked.DropExplainer;
 import io.fastdp.policy.conntrack.ForbiddenConnectionTerminator;
+import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
-import io.fastdp.policy.model.PodAndNamespaceReader;
+import io.fastdp.policy.model.NetworkPolicy;
+import io.fastdp.policy.model.Pod;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of network policy enforcement on a node. It decides whether this agent enforces policies, is idle
@@ -45,6 +45,15 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
      * How long a new container waits for the API server to list its pod. After that it starts with its traffic blocked.
      */
     private static final Duration POD_LISTING_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Everything that decides what {@link #sync} does. The kernel is up to date while this stays the same. */
+    private record Target(
+            long revision,
+            Phase phase,
+            boolean needsPods,
+            Set<InetAddress> dnsServers,
+            Set<NamespacedName> refused,
+            boolean hasNftables) {}
 
     private final String node;
     private final PodNetworkTracker network;
@@ -63,14 +72,14 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     private InheritedRules inherited = InheritedRules.NONE;
 
     private boolean areContainersListed;
-    private boolean needsPods;
+    private boolean hadWork;
     /** Whether explanations were requested, which need pods. */
     private boolean wasQueried;
 
     private Optional<Boolean> knowsController = Optional.empty();
     private Phase phase = Phase.WAITING;
-    /** Whether something has changed since the kernel was updated. */
-    private boolean isDirty = true;
+    /** What the last {@link #sync} has put in force; null if that is not known. */
+    private @Nullable Target applied;
 
     private boolean hasTables = true;
     private final PolicyErrorReporter errors;
@@ -98,7 +107,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         this.handover = handover;
         this.errors = errors;
         this.preconditions = new EnforcementPreconditions(host, tables, errors);
-        this.needsPods = !state.settings().allowMulticast(); // multicast must be blocked even if there are no policies
+        this.hadWork = !state.settings().allowMulticast(); // multicast must be blocked even if there are no policies
     }
 
     /** Records what the previous agent has left in the kernel. Call it before the first {@link #sync}. */
@@ -107,112 +116,102 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         names.inherit(rules.dnsServers());
     }
 
-    /** Adds or updates an object. */
-    void changed(Kind kind, NamespacedName name, ClusterObject object) {
-        isDirty = true;
-        if (kind == Kind.POD) {
-            PodObject pod = object.as(PodObject.class);
-            if (pod.spec().nodeName().equals(node)) {
-                containers.put(PodAndNamespaceReader.pod(pod));
-                handover.put(name, !pod.hasTerminated() && pod.containerNames().contains(PolicyAgent.OTHER_CONTROLLER));
-            }
-        } else if (kind == Kind.POLICY) {
-            policies.put(name, object.uid());
-            errors.changed();
-            writer.changed(name);
+    void put(Namespace namespace) {
+        state.put(namespace);
+    }
+
+    /** @param runsController whether the pod runs Weave Net's policy controller */
+    void put(Pod pod, boolean runsController) {
+        if (pod.node().equals(node)) {
+            containers.put(pod);
+            handover.put(pod.name(), runsController);
         }
-        state.changed(kind, object.fields());
+        state.put(pod);
+    }
+
+    void put(NetworkPolicy policy, String uid) {
+        policies.put(policy.name(), uid);
+        policyChanged(policy.name());
+        state.put(policy);
+    }
+
+    /** @param source the policy's {@link ClusterPolicySources#line} */
+    void put(ClusterPolicy policy, String uid, String source) {
+        policies.put(policy.name(), uid);
+        policyChanged(policy.name());
+        state.put(policy, source);
+    }
+
+    private void policyChanged(NamespacedName name) {
+        errors.changed();
+        writer.changed(name);
     }
 
     /** Removes an object. */
     void deleted(Kind kind, NamespacedName name) {
-        isDirty = true;
         if (kind == Kind.POD) {
             containers.remove(name);
             handover.remove(name);
-        }
-        if (kind == Kind.POLICY) {
+        } else if (kind.isPolicy()) {
             policies.remove(name);
-            errors.changed();
-            writer.changed(name);
+            policyChanged(name);
         }
         state.deleted(kind, name);
     }
 
     /** All objects of a kind have been received. */
     void listed(Kind kind) {
-        isDirty |= lists.add(kind);
+        lists.listed(kind);
         state.listed(kind);
     }
 
-    /**
-     * Handles a policy that cannot be read. Its last version stays in force; without one, all pods of its namespace are
-     * isolated. Of a cluster policy, not even the Deny rules are known then, and it is only reported.
-     */
-    void unreadable(NamespacedName policy, String why) {
-        if (policies.containsKey(policy)) {
-            errors.unreadable(policy, why, policies);
-        } else if (!policy.name().isEmpty()) {
-            Object metadata = Map.of("namespace", policy.namespace(), "name", policy.name());
-            Object spec = Map.of("podSelector", "unreadable", "policyTypes", List.of("Ingress", "Egress"));
-            changed(Kind.POLICY, policy, ClusterObject.of(JsonField.root(Map.of("metadata", metadata, "spec", spec))));
+    /** Handles an object that cannot be read. A policy's last version stays in force; a new one gets a stand-in. */
+    void unreadable(Kind kind, NamespacedName name, String why) {
+        if (!kind.isPolicy() || name.name().isEmpty()) {
+            return;
+        }
+        if (policies.containsKey(name)) {
+            errors.unreadable(name, why, policies);
+        } else if (kind == Kind.NETWORK_POLICY) {
+            put(NetworkPolicy.unreadable(name, why), "");
+        } else {
+            put(ClusterPolicy.unreadable(name, why), "", ClusterPolicySources.lineOfUnreadable(name));
         }
     }
 
-    /** Records why the watch of a kind fails; the reason is blank if it has recovered. */
-    void away(Kind kind, String reason) {
-        lists.away(kind, reason);
-    }
-
-    /** Records why the API server refuses to list cluster policies; the reason is blank if it no longer does. */
-    void clusterPoliciesForbidden(String reason) {
-        lists.clusterPoliciesForbidden(reason);
+    /** Receives the failures of the watches, and the first list of nodes. */
+    WatchStatus watches() {
+        return lists;
     }
 
     /** Replaces the labels and addresses of a node; none if it is gone. */
     void node(String name, Map<String, String> labels, Collection<InetAddress> all, Collection<InetAddress> internal) {
-        isDirty |= state.node(name, labels, all);
+        state.node(name, labels, all);
         others.put(name, internal);
     }
 
-    /** All nodes have been received. */
-    void nodesListed() {
-        isDirty |= lists.nodesListed();
-    }
-
-    /** Records why the watch of nodes fails; the reason is blank if it has recovered. */
-    void nodesAway(String reason) {
-        isDirty |= phase == Phase.WAITING;
-        lists.nodesAway(reason);
-    }
-
-    /** Applies what the API server has said about the DNS Service. */
-    void updateNames(Consumer<NameLearner> change) {
-        isDirty = true;
-        change.accept(names);
+    /** Receives what the API server says about the DNS Service. */
+    NameLearner names() {
+        return names;
     }
 
     /** Replaces the list of containers on the bridge. */
     void containersChanged(List<ContainerBridgePort> all) {
-        isDirty = true;
         containers.listed(all);
     }
 
-    /** Applies what the nodes have said about fixed addresses. */
-    void update(Consumer<PolicyState> change) {
-        isDirty = true;
-        change.accept(state);
+    /** Receives what the nodes say about fixed addresses. */
+    PolicyState state() {
+        return state;
     }
 
     /** All attached containers have been listed. */
     void containersListed() {
-        isDirty = true;
         areContainersListed = true;
     }
 
     /** Records whether another controller has or had chains on this host. */
     void knowsController(boolean known) {
-        isDirty = true;
         knowsController = Optional.of(known);
     }
 
@@ -222,26 +221,39 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     }
 
     /** Whether the kernel must be updated. */
-    boolean isDirty() {
-        return isDirty || writer.hasForeignChanges() || (isEnforcing() && names.isDirty());
+    boolean needsSync() {
+        return !target().equals(applied)
+                || writer.hasForeignChanges()
+                || (isEnforcing() && names.hasFailedUpdate())
+                || (phase == Phase.OTHER && hasTables && handover.isHookedToController());
+    }
+
+    private Target target() {
+        return new Target(
+                state.revision(),
+                wantedPhase(),
+                needsPods(),
+                names.servers(),
+                writer.refused(),
+                preconditions.hasNftables());
     }
 
     /** The periodic check: polls the parts that send no notifications, and retries what is due. */
     void check() throws IOException {
         errors.sendNextEvent();
         if (phase == Phase.ENFORCING) {
-            isDirty |= preconditions.check();
+            preconditions.check();
             preconditions.report(state.inUse(), policies);
-            isDirty |= writer.retry();
-            isDirty |= others.refresh();
+            writer.retry();
+            others.refresh();
             if (forbidden.isDue()) {
                 forbidden.end(evaluator(), containers::isKnown);
             }
-            isDirty |= network.isStale();
-            isDirty |= names.check();
+            network.refreshIfDue();
+            names.check();
             handover.setHooks(NpcHandover.HookState.NPC_REMOVED);
         } else if (phase == Phase.OTHER) {
-            isDirty |= handover.setHooks(NpcHandover.HookState.TO_NPC) && hasTables;
+            handover.setHooks(NpcHandover.HookState.TO_NPC);
         } else if (phase == Phase.IDLE) {
             handover.setHooks(NpcHandover.HookState.BYPASS_NPC);
         }
@@ -250,7 +262,6 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     /** Prepares for another controller that starts after this agent. */
     void handOver() {
         handover.expect();
-        isDirty = true;
     }
 
     /** Whether tables of this agent or its predecessor are in force. */
@@ -258,9 +269,9 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         return hasTables;
     }
 
-    /** Forces the next {@link #sync} to recompute the tables. */
-    void markDirty() {
-        isDirty = true;
+    /** Forgets what the kernel has, so that the next {@link #sync} writes the tables. */
+    void invalidate() {
+        applied = null;
     }
 
     /**
@@ -269,29 +280,21 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
      * @throws NetlinkException the kernel is unchanged, and the call must be repeated
      */
     void sync() throws NetlinkException {
-        isDirty |= isEnforcing() && isDirty();
-        writer.repair(isEnforcing());
-        if (isDirty) {
-            phase = next();
-            inherited = phase == Phase.WAITING ? inherited : InheritedRules.NONE;
-            isDirty = false;
+        if (needsSync()) {
+            invalidate(); // in case this attempt fails
+            writer.repair(isEnforcing());
+            hadWork = hasWork();
+            enter(wantedPhase());
+            applied = target();
         }
     }
 
-    private Phase next() throws NetlinkException {
-        if (!lists.has(Kind.POLICY)) {
+    private Phase wantedPhase() {
+        if (!lists.hasPolicies()) {
             return Phase.WAITING;
         }
-        if (!needsPods) {
-            if (policies.isEmpty() && knowsController.isEmpty()) {
-                return Phase.WAITING;
-            }
-            if (policies.isEmpty() && !knowsController.get()) {
-                state.compile(); // discards the list of changes
-                withdraw();
-                return Phase.IDLE;
-            }
-            needsPods = true;
+        if (!hasWork()) {
+            return knowsController.isEmpty() ? Phase.WAITING : Phase.IDLE;
         }
         if (!state.isComplete()
                 || lists.awaitsNodes(needsNodes())
@@ -299,16 +302,32 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
                 || !areContainersListed) {
             return Phase.WAITING;
         }
-        if (handover.other().isPresent()) {
-            knowsController = Optional.of(true);
-            state.compile(); // discards the list of changes
-            if (handover.setHooks(NpcHandover.HookState.TO_NPC)) {
+        return handover.other().isPresent() ? Phase.OTHER : Phase.ENFORCING;
+    }
+
+    /** Whether there is or was anything to enforce, or another controller's rules to remove. */
+    private boolean hasWork() {
+        return hadWork || (lists.hasPolicies() && (!policies.isEmpty() || hadController()));
+    }
+
+    private void enter(Phase next) throws NetlinkException {
+        switch (next) {
+            case WAITING -> {}
+            case IDLE -> {
+                state.compile(); // discards the list of changes
                 withdraw();
             }
-            return Phase.OTHER;
+            case OTHER -> {
+                knowsController = Optional.of(true);
+                state.compile(); // discards the list of changes
+                if (handover.setHooks(NpcHandover.HookState.TO_NPC)) {
+                    withdraw();
+                }
+            }
+            case ENFORCING -> enforce();
         }
-        enforce();
-        return Phase.ENFORCING;
+        phase = next;
+        inherited = next == Phase.WAITING ? inherited : InheritedRules.NONE;
     }
 
     private boolean needsNodes() {
@@ -336,7 +355,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     /** Whether pods and other objects that policies depend on must be watched. */
     boolean needsPods() {
-        return needsPods || wasQueried;
+        return hasWork() || wasQueried;
     }
 
     boolean needsDnsService() {
@@ -345,7 +364,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     /** An evaluator with the present knowledge, including all addresses of this host. */
     PolicyEvaluator evaluator() throws SocketException {
-        isDirty |= !needsPods();
+
         wasQueried = true;
         others.readHostAddresses();
         return state.evaluator();
@@ -386,7 +405,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     @Override
     public boolean isCurrent() {
-        return phase != Phase.WAITING && !isDirty();
+        return phase != Phase.WAITING && !needsSync();
     }
 
     @Override
@@ -413,7 +432,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
             throw new IOException(
                     "network policies " + isolating + " cannot be enforced for this pod: " + obstacle.get());
         }
-        return !isDirty();
+        return !needsSync();
     }
 
     /** Why policies exist but are not enforced. */
@@ -477,7 +496,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     private String summary() {
         return switch (phase) {
-            case WAITING -> "waiting for " + lists.missing(needsPods, needsNodes(), names.awaitsDnsService());
+            case WAITING -> "waiting for " + lists.missing(hadWork, needsNodes(), names.awaitsDnsService());
             case IDLE -> "the cluster has none";
             case OTHER ->
                 "enforced by " + PolicyAgent.OTHER_CONTROLLER + " of pod "

@@ -113,7 +113,7 @@ final class PolicyLoop implements Runnable {
     }
 
     private void sync() throws IOException {
-        if (!enforcer.isDirty()) {
+        if (!enforcer.needsSync()) {
             schedule.settled();
             return;
         }
@@ -152,7 +152,7 @@ final class PolicyLoop implements Runnable {
     private void failed(String why, Optional<Throwable> bug) {
         faults++;
         schedule.failed();
-        enforcer.markDirty();
+        enforcer.invalidate();
         if (!fault.equals(why)) {
             fault = why;
             if (bug.isPresent()) {

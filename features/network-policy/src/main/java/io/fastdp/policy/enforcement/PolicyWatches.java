@@ -1,7 +1,10 @@
 package io.fastdp.policy.enforcement;
 
+import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.kubernetes.objects.NodeObject;
+import io.fastdp.kubernetes.objects.ObjectMeta;
+import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.kubernetes.watch.ClusterWatch;
 import io.fastdp.kubernetes.watch.ObjectName;
@@ -11,29 +14,32 @@ import io.fastdp.policy.ClusterPolicySources;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.ClusterPolicyReader;
+import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
+import io.fastdp.policy.model.NetworkPolicy;
+import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PodAndNamespaceReader;
+import io.fastdp.policy.model.PolicyReader;
 import java.net.InetAddress;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Watches both kinds of policies, and the objects that they depend on, on the API server, and delivers the events to the {@link
- * PolicyEnforcer} on its thread.
+ * Watches both kinds of policies, and the objects that they depend on. Each object is parsed once, on the watch thread,
+ * and the result is delivered to the {@link PolicyEnforcer} on its own thread.
  */
 final class PolicyWatches {
     private final ClusterWatch watch;
     private final TaskQueue inbox;
     private final PolicyEnforcer enforcer;
-    /** Both kinds, which the enforcer sees as one. */
-    private final List<Policies> policies = new ArrayList<>();
 
     private boolean watchesPods;
     private boolean watchesDnsService;
@@ -50,15 +56,17 @@ final class PolicyWatches {
      * @param saved the result of {@link InheritedRules#lastKnown}
      */
     void watchPolicies(Optional<ClusterPolicySources> saved) {
-        Policies namespaced = new Policies();
-        Policies cluster = new Policies();
-        policies.addAll(List.of(namespaced, cluster));
-        watch.watch(WatchedResource.networkPolicies(fields(Kind.POLICY)), namespaced);
+        watch.watch(WatchedResource.networkPolicies(fields(Kind.NETWORK_POLICY)), new Objects(Kind.NETWORK_POLICY));
         watch.watch(
                 WatchedResource.custom(
-                        "clusternetworkpolicies", ClusterPolicy.GROUP, ClusterPolicy.VERSIONS, fields(Kind.POLICY)),
+                        "clusternetworkpolicies",
+                        ClusterPolicy.GROUP,
+                        ClusterPolicy.VERSIONS,
+                        fields(Kind.CLUSTER_POLICY)),
                 new ClusterPolicyFallback(
-                        saved, cluster, why -> inbox.put(() -> enforcer.clusterPoliciesForbidden(why))));
+                        saved,
+                        new Objects(Kind.CLUSTER_POLICY),
+                        why -> inbox.put(() -> enforcer.watches().clusterPoliciesForbidden(why))));
     }
 
     /** Starts to watch the Service of the cluster's DNS servers, unless it is watched already. */
@@ -85,7 +93,34 @@ final class PolicyWatches {
         return Stream.concat(kind.fields().stream(), Stream.of(more)).toArray(String[]::new);
     }
 
-    private class Objects implements WatchListener {
+    /** Parses an object, and returns the call that passes the result to an enforcer. */
+    static Consumer<PolicyEnforcer> parse(Kind kind, ClusterObject object) {
+        String uid = object.uid();
+        return switch (kind) {
+            case NAMESPACE -> {
+                Namespace namespace = PodAndNamespaceReader.namespace(ObjectMeta.of(JsonField.root(object.fields())));
+                yield to -> to.put(namespace);
+            }
+            case POD -> {
+                PodObject bound = object.as(PodObject.class);
+                Pod pod = PodAndNamespaceReader.pod(bound);
+                boolean runsController =
+                        !bound.hasTerminated() && bound.containerNames().contains(PolicyAgent.OTHER_CONTROLLER);
+                yield to -> to.put(pod, runsController);
+            }
+            case NETWORK_POLICY -> {
+                NetworkPolicy policy = PolicyReader.read(object.fields());
+                yield to -> to.put(policy, uid);
+            }
+            case CLUSTER_POLICY -> {
+                ClusterPolicy policy = ClusterPolicyReader.read(object.fields());
+                String source = ClusterPolicySources.line(object);
+                yield to -> to.put(policy, uid, source);
+            }
+        };
+    }
+
+    private final class Objects implements WatchListener {
         private final Kind kind;
 
         Objects(Kind kind) {
@@ -94,7 +129,8 @@ final class PolicyWatches {
 
         @Override
         public void added(ClusterObject object) {
-            inbox.put(() -> enforcer.changed(kind, name(object.name()), object));
+            Consumer<PolicyEnforcer> change = parse(kind, object);
+            inbox.put(() -> change.accept(enforcer));
         }
 
         @Override
@@ -109,57 +145,21 @@ final class PolicyWatches {
 
         @Override
         public void skipped(ObjectName name, String why) {
-            if (kind == Kind.POLICY) {
-                inbox.put(() -> enforcer.unreadable(name(name), why));
-            }
+            inbox.put(() -> enforcer.unreadable(kind, name(name), why));
         }
 
         @Override
         public void disconnected(Instant since, String why) {
-            inbox.put(() -> enforcer.away(kind, why));
+            inbox.put(() -> enforcer.watches().failed(kind, why));
         }
 
         @Override
         public void reconnected() {
-            inbox.put(() -> enforcer.away(kind, ""));
+            inbox.put(() -> enforcer.watches().recovered(kind));
         }
 
         private static NamespacedName name(ObjectName name) {
             return new NamespacedName(name.namespace(), name.name());
-        }
-    }
-
-    private final class Policies extends Objects {
-        private boolean isListed;
-        private String outage = "";
-
-        Policies() {
-            super(Kind.POLICY);
-        }
-
-        @Override
-        public void listed() {
-            boolean isFirst = !isListed;
-            isListed = true;
-            if (isFirst && policies.stream().allMatch(each -> each.isListed)) {
-                super.listed();
-            }
-        }
-
-        @Override
-        public void disconnected(Instant since, String why) {
-            outage = why;
-            String first = policies.stream()
-                    .map(each -> each.outage)
-                    .filter(each -> !each.isEmpty())
-                    .findFirst()
-                    .orElse("");
-            super.disconnected(since, first);
-        }
-
-        @Override
-        public void reconnected() {
-            disconnected(Instant.EPOCH, "");
         }
     }
 
@@ -195,13 +195,13 @@ final class PolicyWatches {
                         .flatMap(List::stream)
                         .flatMap(each -> AddressParser.address(each).stream())
                         .collect(Collectors.toSet());
-                inbox.put(() -> enforcer.updateNames(names -> names.setDnsService(all)));
+                inbox.put(() -> enforcer.names().setDnsService(all));
             }
         }
 
         @Override
         public void disconnected(Instant since, String why) {
-            inbox.put(() -> enforcer.updateNames(names -> names.dnsServiceFailed(why)));
+            inbox.put(() -> enforcer.names().dnsServiceFailed(why));
         }
 
         @Override
@@ -235,17 +235,17 @@ final class PolicyWatches {
 
         @Override
         public void listed() {
-            inbox.put(enforcer::nodesListed);
+            inbox.put(enforcer.watches()::nodesListed);
         }
 
         @Override
         public void disconnected(Instant since, String why) {
-            inbox.put(() -> enforcer.nodesAway(why));
+            inbox.put(() -> enforcer.watches().nodesFailed(why));
         }
 
         @Override
         public void reconnected() {
-            inbox.put(() -> enforcer.nodesAway(""));
+            inbox.put(enforcer.watches()::nodesRecovered);
         }
     }
 }

@@ -113,23 +113,20 @@ final class TableWriter {
     /**
      * Retries all rejected policies in one attempt when that is due, because the kernel may only have been short of
      * memory. If it rejects them again, the tables stay as they are and the backoff grows.
-     *
-     * @return whether all policies are in force again
      */
-    boolean retry() throws NetlinkException {
+    void retry() throws NetlinkException {
         long now = nanoClock.getAsLong();
         if (refused.isEmpty() || !backoff.isDue(now)) {
-            return false;
+            return;
         }
         backoff.attempted(now);
         if (!isAccepted(Set.of())) {
-            return false;
+            return;
         }
         LOG.info("The kernel now accepts the rules of network policies {}", refused);
         backoff.succeeded();
         refused = Set.of();
         reported = Set.of();
-        return true;
     }
 
     /** Handles nftables change notifications, to detect changes by other programs. */

@@ -1,5 +1,6 @@
 package io.fastdp.policy.enforcement;
 
+import com.google.common.collect.ImmutableList;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Policy;
@@ -10,6 +11,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -21,34 +24,55 @@ import java.util.stream.Stream;
 final class WatchStatus {
     private static final int MAX_NAMED = 10;
 
+    /** The operator is told about both kinds of policies as one list. */
+    private enum Subject {
+        NAMESPACE(Kind.NAMESPACE),
+        POD(Kind.POD),
+        POLICY(Kind.NETWORK_POLICY, Kind.CLUSTER_POLICY);
+
+        private final ImmutableList<Kind> kinds;
+
+        Subject(Kind... kinds) {
+            this.kinds = ImmutableList.copyOf(kinds);
+        }
+    }
+
     private final Set<Kind> listed = EnumSet.noneOf(Kind.class);
-    private final Map<Kind, String> away = new EnumMap<>(Kind.class);
+    private final Map<Kind, String> failures = new EnumMap<>(Kind.class);
     private boolean hasNodesAnswer;
     private boolean hasNodes;
-    private String nodesOutage = "";
-    private String clusterPolicyRefusal = "";
+    private Optional<String> nodesOutage = Optional.empty();
+    private Optional<String> clusterPolicyRefusal = Optional.empty();
 
-    /** Records that a kind was listed; returns whether this was its first list. */
-    boolean add(Kind kind) {
-        return listed.add(kind);
+    void listed(Kind kind) {
+        listed.add(kind);
     }
 
-    boolean has(Kind kind) {
-        return listed.contains(kind);
+    void failed(Kind kind, String why) {
+        failures.put(kind, why);
     }
 
-    /** Records that the nodes were listed; returns whether this was their first list. */
-    boolean nodesListed() {
-        boolean isFirst = !hasNodes;
+    void recovered(Kind kind) {
+        failures.remove(kind);
+    }
+
+    /** Whether both kinds of policies have been listed. */
+    boolean hasPolicies() {
+        return listed.containsAll(Subject.POLICY.kinds);
+    }
+
+    void nodesListed() {
         hasNodesAnswer = true;
         hasNodes = true;
-        return isFirst;
     }
 
-    /** @param reason why the watch of nodes fails; blank if it has recovered */
-    void nodesAway(String reason) {
+    void nodesFailed(String why) {
         hasNodesAnswer = true;
-        nodesOutage = reason;
+        nodesOutage = Optional.of(why);
+    }
+
+    void nodesRecovered() {
+        nodesOutage = Optional.empty();
     }
 
     /** @param areNeeded whether a rule depends on nodes, so that not even a failure ends the wait */
@@ -56,8 +80,8 @@ final class WatchStatus {
         return areNeeded ? !hasNodes : !hasNodesAnswer;
     }
 
-    /** @param reason the problem for the operator; blank if the API server does not refuse to list cluster policies */
-    void clusterPoliciesForbidden(String reason) {
+    /** @param reason the problem for the operator; empty if the API server does not refuse to list cluster policies */
+    void clusterPoliciesForbidden(Optional<String> reason) {
         clusterPolicyRefusal = reason;
     }
 
@@ -68,13 +92,10 @@ final class WatchStatus {
      */
     List<String> doubts(Supplier<Set<NamespacedName>> inForce) {
         List<String> doubts = new ArrayList<>();
-        Stream.concat(outages().stream(), Stream.of(nodesOutage))
-                .filter(why -> !why.isEmpty())
+        Stream.concat(outages().stream(), nodesOutage.stream())
                 .forEach(why -> doubts.add("network policies may be stale: " + why));
-        boolean concernsAll = !doubts.isEmpty() || !has(Kind.POLICY);
-        if (!clusterPolicyRefusal.isEmpty()) {
-            doubts.add(clusterPolicyRefusal);
-        }
+        boolean concernsAll = !doubts.isEmpty() || !hasPolicies();
+        clusterPolicyRefusal.ifPresent(doubts::add);
         if (!doubts.isEmpty()) {
             List<String> kept = inForce.get().stream()
                     .filter(policy -> concernsAll || policy.isClusterScoped())
@@ -90,36 +111,38 @@ final class WatchStatus {
         return doubts;
     }
 
-    /** @param reason why the watch fails; blank if it has recovered */
-    void away(Kind kind, String reason) {
-        if (reason.isEmpty()) {
-            away.remove(kind);
-        } else {
-            away.put(kind, reason);
-        }
-    }
-
     /** The reason for each failing watch. */
     Collection<String> outages() {
-        return away.values();
+        return Stream.of(Subject.values())
+                .flatMap(each -> outage(each).stream())
+                .toList();
+    }
+
+    private Optional<String> outage(Subject subject) {
+        return subject.kinds.stream()
+                .map(failures::get)
+                .filter(Objects::nonNull)
+                .findFirst();
     }
 
     /** What enforcement is waiting for, as text for the operator. */
     String missing(boolean needsPods, boolean needsNodes, boolean awaitsDnsService) {
         List<String> kinds = new ArrayList<>();
-        for (Kind kind : Kind.values()) {
-            boolean isWanted = needsPods || kind == Kind.POLICY;
-            if (isWanted && !listed.contains(kind)) {
-                kinds.add(kind.name().toLowerCase(Locale.ROOT) + " list"
-                        + (away.containsKey(kind) ? " (" + away.get(kind) + ")" : ""));
+        for (Subject each : Subject.values()) {
+            if ((needsPods || each == Subject.POLICY) && !listed.containsAll(each.kinds)) {
+                kinds.add(list(each.name().toLowerCase(Locale.ROOT), outage(each)));
             }
         }
         if (needsPods && awaitsNodes(needsNodes)) {
-            kinds.add("node list" + (nodesOutage.isEmpty() ? "" : " (" + nodesOutage + ")"));
+            kinds.add(list("node", nodesOutage));
         }
         if (awaitsDnsService) {
             kinds.add("DNS Service");
         }
         return kinds.isEmpty() ? "the host" : "the API server: " + String.join(", ", kinds);
+    }
+
+    private static String list(String kind, Optional<String> outage) {
+        return kind + " list" + outage.map(why -> " (" + why + ")").orElse("");
     }
 }

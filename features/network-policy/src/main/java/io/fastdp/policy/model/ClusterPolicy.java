@@ -35,6 +35,13 @@ public record ClusterPolicy(
         problems = List.copyOf(problems);
     }
 
+    /** Stands in for a policy that cannot be read. Not even its Deny rules are known, so it is only reported. */
+    public static ClusterPolicy unreadable(NamespacedName name, String why) {
+        String text = "cannot be read, since " + why + ". Until this is corrected none of its rules is enforced";
+        return new ClusterPolicy(
+                name, Tier.ADMIN, 0, PodSelector.ALL, Map.of(), List.of(new PolicyError(name, "spec", text)));
+    }
+
     /** The Admin tier comes before NetworkPolicy, and the Baseline tier after it. */
     public enum Tier {
         ADMIN("Admin"),

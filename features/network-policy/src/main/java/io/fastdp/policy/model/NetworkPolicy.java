@@ -23,6 +23,16 @@ public record NetworkPolicy(
         problems = List.copyOf(problems);
     }
 
+    /** Stands in for a policy that cannot be read. It isolates all pods of its namespace, and allows nothing. */
+    public static NetworkPolicy unreadable(NamespacedName name, String why) {
+        String text = "cannot be read, since " + why + PolicyReader.ISOLATES_ALL;
+        return new NetworkPolicy(
+                name,
+                LabelSelector.EVERYTHING,
+                Map.of(PolicyType.INGRESS, List.of(), PolicyType.EGRESS, List.of()),
+                List.of(new PolicyError(name, "spec", text)));
+    }
+
     /** The rules of a direction; empty if the policy does not isolate its subjects in it. */
     public Optional<List<PolicyRule>> rules(PolicyType type) {
         return Optional.ofNullable(rules.get(type));

@@ -34,6 +34,8 @@ public final class PolicyReader {
 
     static final int MAX_PROBLEMS = 10;
 
+    static final String ISOLATES_ALL =
+            ". Until this is corrected the policy isolates all pods of its namespace, and its rules allow nothing";
     private static final String CLOSED = ". The rule allows nothing until this is corrected";
 
     private final NamespacedName name;
@@ -64,9 +66,7 @@ public final class PolicyReader {
         try {
             return selector(selector);
         } catch (JsonFieldException e) {
-            report(
-                    e,
-                    ". Until this is corrected the policy isolates all pods of its namespace, and its rules allow nothing");
+            report(e, ISOLATES_ALL);
             return null;
         }
     }

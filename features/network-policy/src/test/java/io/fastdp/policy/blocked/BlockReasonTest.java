@@ -3,6 +3,7 @@ package io.fastdp.policy.blocked;
 import static io.fastdp.policy.enforcement.Objects.allow;
 import static io.fastdp.policy.enforcement.Objects.namespace;
 import static io.fastdp.policy.enforcement.Objects.pod;
+import static io.fastdp.policy.testing.StateFeeder.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.ipam.address.Cidr;
@@ -24,11 +25,11 @@ class BlockReasonTest {
     private final PolicyState state = new PolicyState(CompilerSettings.of("n1"));
 
     BlockReasonTest() {
-        state.changed(Kind.NAMESPACE, namespace("shop"));
-        state.changed(Kind.POD, pod("db-0", "n1", "db", "10.32.0.3", "main"));
-        state.changed(Kind.POD, pod("web-0", "n2", "web", "10.32.1.2", "main"));
-        state.changed(Kind.POLICY, allow("db", "db", "web"));
-        state.changed(Kind.POLICY, allow("more", "db", "backup"));
+        feed(state, Kind.NAMESPACE, namespace("shop"));
+        feed(state, Kind.POD, pod("db-0", "n1", "db", "10.32.0.3", "main"));
+        feed(state, Kind.POD, pod("web-0", "n2", "web", "10.32.1.2", "main"));
+        feed(state, Kind.NETWORK_POLICY, allow("db", "db", "web"));
+        feed(state, Kind.NETWORK_POLICY, allow("more", "db", "backup"));
     }
 
     private String why(Optional<PolicyType> by, String source, NamespacedName... refused) {

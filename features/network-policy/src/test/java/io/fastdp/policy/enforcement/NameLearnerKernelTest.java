@@ -1,6 +1,7 @@
 package io.fastdp.policy.enforcement;
 
 import static com.google.common.net.InetAddresses.forString;
+import static io.fastdp.policy.testing.StateFeeder.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
@@ -52,9 +53,9 @@ class NameLearnerKernelTest {
         host.nftables().close();
         tables = new RetryingPolicyTables(host.kernel(), () -> now);
         learner = new NameLearner(state, tables, host.kernel(), Runnable::run, Set.of(), () -> now);
-        state.changed(Kind.NAMESPACE, Objects.namespace("shop"));
-        state.changed(Kind.POD, Objects.pod("build-0", "n1", "build", "10.32.0.2", "main"));
-        state.changed(Kind.POLICY, Json.read(POLICY.getBytes(StandardCharsets.UTF_8)));
+        feed(state, Kind.NAMESPACE, Objects.namespace("shop"));
+        feed(state, Kind.POD, Objects.pod("build-0", "n1", "build", "10.32.0.2", "main"));
+        feed(state, Kind.CLUSTER_POLICY, Json.read(POLICY.getBytes(StandardCharsets.UTF_8)));
         List.of(Kind.values()).forEach(state::listed);
         learner.setDnsService(Set.of(forString("10.96.0.10")));
         write();
@@ -116,7 +117,7 @@ class NameLearnerKernelTest {
         host.run("nft", "flush ruleset");
 
         answer(List.of(IDLE));
-        assertThat(learner.isDirty()).isTrue();
+        assertThat(learner.hasFailedUpdate()).isTrue();
         write();
 
         assertThat(inKernel()).containsExactly(IDLE);

@@ -9,9 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.base.json.JsonField;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.kubernetes.watch.ClusterObject;
-import io.fastdp.kubernetes.watch.ObjectName;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.FieldValue;
@@ -180,18 +178,13 @@ class PolicyEnforcerTest {
     }
 
     private void put(Kind kind, Map<String, Object> object) {
-        Map<String, Object> metadata = JsonTrees.object(object, "metadata");
-        ObjectName name = new ObjectName(JsonTrees.text(metadata, "namespace"), JsonTrees.text(metadata, "name"));
-        enforcer.changed(
-                kind,
-                new NamespacedName(name.namespace(), name.name()),
-                new ClusterObject(name, JsonTrees.text(metadata, "uid"), "1", object));
+        PolicyWatches.parse(kind, ClusterObject.of(JsonField.root(object))).accept(enforcer);
     }
 
     /** A pod without policies, and one that only {@code web} reaches. */
     private void cluster() throws IOException {
-        put(Kind.POLICY, allow("db", "db", "web"));
-        listed(Kind.POLICY);
+        put(Kind.NETWORK_POLICY, allow("db", "db", "web"));
+        listed(Kind.NETWORK_POLICY, Kind.CLUSTER_POLICY);
         put(Kind.NAMESPACE, namespace("shop"));
         put(Kind.POD, pod("web-0", NODE, "web", "10.32.0.2", "main"));
         put(Kind.POD, pod("db-0", NODE, "db", "10.32.0.3", "main"));
@@ -201,7 +194,7 @@ class PolicyEnforcerTest {
     void know() {
         enforcer.knowsController(false);
         enforcer.containersListed();
-        enforcer.nodesListed();
+        enforcer.watches().nodesListed();
     }
 
     @Test
@@ -233,7 +226,7 @@ class PolicyEnforcerTest {
         assertThat(host.events).isEmpty();
         assertThat(status().summary()).isEqualTo("waiting for the API server: node list");
 
-        enforcer.nodesListed();
+        enforcer.watches().nodesListed();
         sync();
 
         assertThat(host.events).startsWith("tables written");
@@ -246,7 +239,7 @@ class PolicyEnforcerTest {
         enforcer.containersListed();
         cluster();
 
-        enforcer.nodesAway("503");
+        enforcer.watches().nodesFailed("503");
         listed(Kind.NAMESPACE, Kind.POD);
 
         assertThat(host.events).isEmpty();
@@ -259,13 +252,13 @@ class PolicyEnforcerTest {
 
     @Test
     void clusterWithoutPoliciesCostsNothing() throws IOException {
-        listed(Kind.POLICY);
+        listed(Kind.NETWORK_POLICY, Kind.CLUSTER_POLICY);
 
         assertThat(enforcer.needsPods()).isFalse();
         assertThat(host.events).containsExactly("tables deleted", "rules lead past other controllers");
         assertThat(enforcer.mayStart(7, Duration.ZERO)).isTrue();
 
-        put(Kind.POLICY, allow("db", "db", "web"));
+        put(Kind.NETWORK_POLICY, allow("db", "db", "web"));
         sync();
 
         assertThat(enforcer.needsPods()).isTrue();
@@ -275,10 +268,10 @@ class PolicyEnforcerTest {
     /** Users may ask for the effect of a first policy. */
     @Test
     void questionsAreAnsweredWithoutAnyPolicies() throws IOException {
-        listed(Kind.POLICY);
+        listed(Kind.NETWORK_POLICY, Kind.CLUSTER_POLICY);
 
         assertThat(enforcer.evaluator().isComplete()).isFalse();
-        assertThat(enforcer.isDirty()).isTrue();
+        assertThat(enforcer.needsSync()).isTrue();
         sync();
         assertThat(enforcer.needsPods()).isTrue();
         put(Kind.POD, pod("db-0", NODE, "db", "10.32.0.3", "main"));
@@ -296,7 +289,7 @@ class PolicyEnforcerTest {
         enforcer = enforcer();
         know();
 
-        listed(Kind.POLICY);
+        listed(Kind.NETWORK_POLICY, Kind.CLUSTER_POLICY);
         listed(Kind.POD, Kind.NAMESPACE);
 
         assertThat(tables.written).extracting(Table::name).contains(PolicyState.GUARD);
@@ -305,7 +298,7 @@ class PolicyEnforcerTest {
     @Test
     void remainsOfAControllerAreRemovedWithoutAnyPolicies() throws IOException {
         enforcer.knowsController(true);
-        listed(Kind.POLICY);
+        listed(Kind.NETWORK_POLICY, Kind.CLUSTER_POLICY);
         assertThat(enforcer.needsPods()).isTrue();
         assertThat(host.events).isEmpty();
 
@@ -437,7 +430,7 @@ class PolicyEnforcerTest {
         listed(Kind.POD, Kind.NAMESPACE);
 
         assertThat(status().summary()).isEqualTo("in force");
-        assertThat(enforcer.isDirty()).isFalse();
+        assertThat(enforcer.needsSync()).isFalse();
 
         connections.add(tcp("10.32.0.9", "10.32.0.3"));
         isTracking = true;
@@ -461,7 +454,7 @@ class PolicyEnforcerTest {
     void policyThatTheKernelRefusedIsTriedAgain() throws IOException {
         tables.refused = chain -> chain.startsWith("ingress/shop/db/");
         cluster();
-        put(Kind.POLICY, allow("web", "web", "db"));
+        put(Kind.NETWORK_POLICY, allow("web", "web", "db"));
         listed(Kind.POD, Kind.NAMESPACE);
         assertThat(tables.ingress("10.32.0.3")).contains(NftVerdict.goTo("refuse-ingress"));
         Optional<NftVerdict> web = tables.ingress("10.32.0.2");
@@ -484,9 +477,9 @@ class PolicyEnforcerTest {
     @Test
     void noPolicyIsSoughtWhereTheKernelTakesNoTablesAtAll() throws IOException {
         tables.refused = chain -> true;
-        put(Kind.POLICY, allow("db", "db", "web"));
+        put(Kind.NETWORK_POLICY, allow("db", "db", "web"));
         for (int i = 0; i < 100; i++) {
-            put(Kind.POLICY, allow("p" + i, "web", "db"));
+            put(Kind.NETWORK_POLICY, allow("p" + i, "web", "db"));
         }
         put(Kind.NAMESPACE, namespace("shop"));
         put(Kind.POD, pod("web-0", NODE, "web", "10.32.0.2", "main"));
@@ -556,7 +549,7 @@ class PolicyEnforcerTest {
                 .hasMessageContainingAll("shop/db", "frames pass no filter");
         assertThat(status().obstacle()).contains("network policies: frames pass no filter");
 
-        enforcer.deleted(Kind.POLICY, new NamespacedName("shop", "db"));
+        enforcer.deleted(Kind.NETWORK_POLICY, new NamespacedName("shop", "db"));
         sync();
 
         assertThat(enforcer.mayStart(8, Duration.ZERO)).isTrue();
@@ -568,7 +561,7 @@ class PolicyEnforcerTest {
         cluster();
         listed(Kind.POD, Kind.NAMESPACE);
 
-        enforcer.unreadable(new NamespacedName("shop", "huge"), "it is too large");
+        enforcer.unreadable(Kind.NETWORK_POLICY, new NamespacedName("shop", "huge"), "it is too large");
         sync();
 
         assertThat(tables.ingress("10.32.0.2")).contains(NftVerdict.goTo("refuse-ingress"));
@@ -576,22 +569,10 @@ class PolicyEnforcerTest {
     }
 
     private void denyNodes() {
-        enforcer.changed(
-                Kind.POLICY,
-                NamespacedName.ofCluster("nodes"),
-                ClusterObject.of(JsonField.root(Map.of(
-                        "metadata", Map.of("name", "nodes"),
-                        "spec",
-                                Map.of(
-                                        "tier",
-                                        "Admin",
-                                        "priority",
-                                        1,
-                                        "subject",
-                                        Map.of("namespaces", Map.of()),
-                                        "egress",
-                                        List.of(Map.of(
-                                                "action", "Deny", "to", List.of(Map.of("nodes", Map.of())))))))));
+        put(
+                Kind.CLUSTER_POLICY,
+                object("{'metadata':{'name':'nodes'},'spec':{'tier':'Admin','priority':1,'subject':{'namespaces':{}},"
+                        + "'egress':[{'action':'Deny','to':[{'nodes':{}}]}]}}"));
     }
 
     @Test
@@ -599,16 +580,49 @@ class PolicyEnforcerTest {
         enforcer = enforcer();
         denyNodes();
         enforcer.containersListed();
-        enforcer.nodesAway("503");
+        enforcer.watches().nodesFailed("503");
         for (Kind kind : Kind.values()) {
             enforcer.listed(kind);
         }
         enforcer.sync();
         assertThat(tables.written).as("the previous agent's tables stay").isEmpty();
 
-        enforcer.nodesListed();
+        enforcer.watches().nodesListed();
         enforcer.sync();
 
         assertThat(tables.written).isNotEmpty();
+    }
+
+    @Test
+    void tablesStayAsTheyAreUntilBothKindsOfPoliciesAreListed() throws IOException {
+        enforcer.watches().failed(Kind.CLUSTER_POLICY, "503");
+        listed(Kind.NETWORK_POLICY);
+
+        assertThat(host.events).isEmpty();
+        assertThat(status().summary()).isEqualTo("waiting for the API server: policy list (503)");
+    }
+
+    @Test
+    void clusterPolicyThatCannotBeReadIsReportedWithTheReason() throws IOException {
+        cluster();
+        enforcer.unreadable(Kind.CLUSTER_POLICY, NamespacedName.ofCluster("huge"), "it is too large");
+        listed(Kind.POD, Kind.NAMESPACE);
+
+        assertThat(status().summary()).isEqualTo("in force");
+        assertThat(status().problems())
+                .anyMatch(line ->
+                        line.contains("ClusterNetworkPolicy huge, spec: cannot be read, since it is too large"));
+    }
+
+    @Test
+    void onlyAnEventThatChangesSomethingNeedsASync() throws IOException {
+        cluster();
+        listed(Kind.POD, Kind.NAMESPACE);
+
+        put(Kind.POD, pod("web-0", NODE, "web", "10.32.0.2", "main"));
+        assertThat(enforcer.needsSync()).isFalse();
+
+        enforcer.state().podIsGone(new NamespacedName("shop", "web-0"), "uid-web-0");
+        assertThat(enforcer.needsSync()).isTrue();
     }
 }

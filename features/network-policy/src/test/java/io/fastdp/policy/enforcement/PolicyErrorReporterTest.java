@@ -3,6 +3,7 @@ package io.fastdp.policy.enforcement;
 import static io.fastdp.policy.enforcement.Objects.namespace;
 import static io.fastdp.policy.enforcement.Objects.object;
 import static io.fastdp.policy.enforcement.Objects.pod;
+import static io.fastdp.policy.testing.StateFeeder.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.kubernetes.api.ApiException;
@@ -39,16 +40,17 @@ class PolicyErrorReporterTest {
             () -> now);
 
     PolicyErrorReporterTest() {
-        state.changed(Kind.NAMESPACE, namespace("shop"));
-        state.changed(Kind.POD, pod("web-0", NODE, "web", "10.32.0.2", "main"));
+        feed(state, Kind.NAMESPACE, namespace("shop"));
+        feed(state, Kind.POD, pod("web-0", NODE, "web", "10.32.0.2", "main"));
         for (Kind kind : Kind.values()) {
             state.listed(kind);
         }
     }
 
     private void put(String policy, String app, String port) {
-        state.changed(
-                Kind.POLICY,
+        feed(
+                state,
+                Kind.NETWORK_POLICY,
                 object("{'metadata':{'namespace':'shop','name':'" + policy + "'},'spec':{'podSelector':{'matchLabels':"
                         + "{'app':'" + app + "'}},'ingress':[{'ports':[{'port':" + port + "}]}]}}"));
         mistakes.changed();

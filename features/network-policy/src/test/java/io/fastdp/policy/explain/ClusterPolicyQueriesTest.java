@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.base.json.JsonWriter;
-import io.fastdp.policy.model.Policy;
+import io.fastdp.policy.model.ClusterPolicyReader;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -91,7 +91,7 @@ class ClusterPolicyQueriesTest {
     void checkListsTheConnectionsThatADenyWouldBlock() {
         cluster.connected("10.32.0.2", "10.32.0.3", 5432, 2).connected("10.0.0.1", "10.32.0.3", 8080, 1);
 
-        assertThat(queries.change(List.of(Policy.read(policy("closed", "Admin", DENY_PODS))))
+        assertThat(queries.change(List.of(ClusterPolicyReader.read(policy("closed", "Admin", DENY_PODS))))
                         .toCompletableFuture()
                         .join()
                         .text())

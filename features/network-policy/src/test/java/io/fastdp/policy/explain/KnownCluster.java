@@ -1,5 +1,7 @@
 package io.fastdp.policy.explain;
 
+import static io.fastdp.policy.testing.StateFeeder.feed;
+
 import io.fastdp.base.json.Json;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
@@ -44,8 +46,8 @@ public final class KnownCluster implements PolicyControl {
         state.network(List.of(Range.of(IpPrefix.parse("10.32.0.0/12"))));
         state.node("n1", Map.of(), List.of(address("10.0.0.1")));
         state.node("n2", Map.of(), List.of(address("10.0.0.2")));
-        state.changed(Kind.NAMESPACE, tree("{'metadata':{'name':'shop'}}"));
-        state.changed(Kind.NAMESPACE, tree("{'metadata':{'name':'test'}}"));
+        feed(state, Kind.NAMESPACE, tree("{'metadata':{'name':'shop'}}"));
+        feed(state, Kind.NAMESPACE, tree("{'metadata':{'name':'test'}}"));
         pod("shop", "web-0", "n1", "10.32.0.2");
         pod("shop", "db-0", "n1", "10.32.0.3");
         pod("shop", "db-1", "n2", "10.40.0.3");
@@ -72,7 +74,8 @@ public final class KnownCluster implements PolicyControl {
 
     /** Adds a pod whose label {@code app} is the first part of its name. */
     void pod(String namespace, String name, String node, String address) {
-        state.changed(
+        feed(
+                state,
                 Kind.POD,
                 tree("{'metadata':{'namespace':'" + namespace + "','name':'" + name + "','uid':'" + name
                         + "','labels':{'app':'" + name.replaceAll("-.*", "") + "'}},'spec':{'nodeName':'" + node
@@ -82,7 +85,8 @@ public final class KnownCluster implements PolicyControl {
 
     /** Adds a pod in the namespace {@code shop} with the address of its node. */
     void podOfHost(String name, String node, String address) {
-        state.changed(
+        feed(
+                state,
                 Kind.POD,
                 tree("{'metadata':{'namespace':'shop','name':'" + name + "'},'spec':{'hostNetwork':true,'nodeName':'"
                         + node + "'},'status':{'phase':'Running','podIP':'" + address + "'}}"));
@@ -90,12 +94,12 @@ public final class KnownCluster implements PolicyControl {
 
     /** Adds a policy in the namespace {@code shop}. */
     void policy(String name, String spec) {
-        state.changed(Kind.POLICY, policyTree(name, spec));
+        feed(state, Kind.NETWORK_POLICY, policyTree(name, spec));
     }
 
     /** Adds a policy of either kind. */
     void put(Map<String, Object> policy) {
-        state.changed(Kind.POLICY, policy);
+        feed(state, Kind.CLUSTER_POLICY, policy);
         state.compile();
     }
 

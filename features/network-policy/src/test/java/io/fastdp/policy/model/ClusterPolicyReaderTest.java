@@ -31,7 +31,7 @@ class ClusterPolicyReaderTest {
     }
 
     private static ClusterPolicy read(String spec) throws IOException {
-        return (ClusterPolicy) Policy.read(Json.read(json(spec)));
+        return ClusterPolicyReader.read(Json.read(json(spec)));
     }
 
     @Test

@@ -101,7 +101,7 @@ public record LargeCluster(int size, int namespaces, int local) {
                 Map.of("to", List.of(Map.of("podSelector", app(number / 3))), "ports", List.of(Map.of("port", 5432)));
         NamespacedName name = new NamespacedName(namespace(number), "policy-" + number);
         return new Event(
-                Kind.POLICY,
+                Kind.NETWORK_POLICY,
                 name,
                 Map.of(
                         "metadata",

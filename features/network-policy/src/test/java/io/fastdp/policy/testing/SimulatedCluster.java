@@ -1,5 +1,7 @@
 package io.fastdp.policy.testing;
 
+import static io.fastdp.policy.testing.StateFeeder.feed;
+
 import io.fastdp.base.json.Json;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
@@ -27,7 +29,7 @@ public final class SimulatedCluster {
             if (object.isEmpty()) {
                 state.deleted(kind, name);
             } else {
-                state.changed(kind, object);
+                feed(state, kind, object);
             }
         }
     }
@@ -180,13 +182,17 @@ public final class SimulatedCluster {
     public void putPolicy(Map<String, Object> policy) {
         Map<String, Object> metadata = object(policy, "metadata");
         policies.put(metadata.getOrDefault("namespace", "") + "/" + text(metadata, "name"), policy);
-        tell(Kind.POLICY, metadata, policy);
+        tell(kindOf(policy), metadata, policy);
     }
 
     public void deletePolicy(String name) {
         Map<String, Object> policy = known(policies, name);
         policies.remove(name);
-        tell(Kind.POLICY, object(policy, "metadata"), Map.of());
+        tell(kindOf(policy), object(policy, "metadata"), Map.of());
+    }
+
+    private static Kind kindOf(Map<String, Object> policy) {
+        return object(policy, "metadata").containsKey("namespace") ? Kind.NETWORK_POLICY : Kind.CLUSTER_POLICY;
     }
 
     /** With name and labels. */

@@ -1,5 +1,6 @@
 package io.fastdp.tests.bench.comparison;
 
+import static io.fastdp.policy.testing.StateFeeder.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.NetworkNamespace;
@@ -57,17 +58,20 @@ final class PolicyNetworks {
     private static Ends build(Node one, Node two, Ends pods, String selectedApp) {
         for (Node node : List.of(one, two)) {
             PolicyState state = new PolicyState(CompilerSettings.of(node.name()));
-            state.changed(Kind.NAMESPACE, KubernetesNode.object("{'metadata': {'name': 'shop'}}"));
-            state.changed(
+            feed(state, Kind.NAMESPACE, KubernetesNode.object("{'metadata': {'name': 'shop'}}"));
+            feed(
+                    state,
                     Kind.POD,
                     KubernetesNode.object(
                             POD.formatted(one, APP, one, pods.client().address())));
-            state.changed(
+            feed(
+                    state,
                     Kind.POD,
                     KubernetesNode.object(
                             POD.formatted(two, APP, two, pods.server().address())));
-            state.changed(
-                    Kind.POLICY,
+            feed(
+                    state,
+                    Kind.NETWORK_POLICY,
                     KubernetesNode.object(POLICY.formatted(selectedApp, KubernetesNode.pods(selectedApp))));
             List.of(Kind.values()).forEach(state::listed);
             state.network(List.of(POD_NETWORK));
