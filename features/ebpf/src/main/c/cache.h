@@ -40,7 +40,7 @@ HELPER(long, redirect_peer, __u32 link, __u64 flags);
 // BPF_F_ADJ_ROOM_DECAP_L3_IPV6, which headers before Linux 6.3 lack.
 #define DECAPSULATE_IPV6 (1ull << 8)
 
-// Bits of the packet mark, which the rules of MarkRules.java set.
+// Bits of the packet mark, which the rules of MarkRules.java set. AgentMark.java registers them.
 #define ESTABLISHED 0x04000000
 #define TRANSLATED 0x08000000
 

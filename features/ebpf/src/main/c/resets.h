@@ -12,6 +12,7 @@
 #define NOTICE_ACKNOWLEDGEMENT BE32(0x64702121)
 
 // The mark of a packet's copy on its way to become a notice. The other bits hold its direction and the notice's flags.
+// AgentMark.java registers it.
 #define COPY 0xfa57d000
 #define COPY_MASK 0xfffffe00
 #define COPY_DIRECTION_SHIFT 8

@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.drops;
 
 import com.google.common.collect.Iterables;
 import io.fastdp.controller.attach.ContainerDevice;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.conntrack.TrackedConnection;
@@ -38,9 +39,6 @@ final class SamplingTable {
     private static final int PER_SECOND = 10;
 
     private static final int BURST = 20;
-
-    /** Before all usual chains, including reassembly (-400). */
-    private static final int PRIORITY = -1000;
 
     private static final String SAMPLE = "sample";
     private static final String SAMPLE_TCP = "sample-tcp";
@@ -91,7 +89,7 @@ final class SamplingTable {
                         sample(ofVersion(with(NftRule.builder(), PacketField::destination, other), other)), arp))
                 .orElseGet(() -> List.of(arp, sample(NftRule.builder())));
         for (ContainerDevice each : traffic.interfaces()) {
-            changes.add(table.addIngressChain(each.port(), each.port(), PRIORITY));
+            changes.add(table.addIngressChain(each.port(), each.port(), HookPriority.SAMPLING));
             rules.forEach(rule -> changes.add(table.appendRule(each.port(), rule)));
         }
         return changes;
@@ -221,7 +219,7 @@ final class SamplingTable {
     }
 
     private void add(NftHook hook, Iterable<NftRule> rules) {
-        add(NftChain.at(hook, PRIORITY, false, hook.name()), rules);
+        add(NftChain.accepting(hook, HookPriority.SAMPLING, hook.name()), rules);
     }
 
     private void add(NftChain chain, Iterable<NftRule> rules) {

@@ -1,6 +1,7 @@
 package io.fastdp.controller.attach;
 
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
@@ -25,8 +26,7 @@ public final class HairpinBroadcastFilter {
     /** Pairs of ingress and egress port in which both are the same. */
     private static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX, FieldType.INTERFACE_INDEX);
 
-    private static final int NF_BR_PRI_FILTER_BRIDGED = -200;
-    private static final NftChain CHAIN = NftChain.at(NftHook.FORWARD, NF_BR_PRI_FILTER_BRIDGED, false, "forward");
+    private static final NftChain CHAIN = HookPriority.REFLECTED.chain(NftHook.FORWARD);
     private static final NftRule RULE = NftRule.builder()
             // The lowest bit of the first octet is set for multicast and broadcast.
             .anyBit(PacketField.link(0, 1), FieldValue.u8(1), true)

@@ -6,6 +6,7 @@ import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.ipam.address.Cidr;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * earlier releases could not read another word in that of all exposed ones. Not thread-safe; blocks on the kernel.
  */
 final class HostOnlyFilter implements Closeable {
-    private static final NftChain FORWARD = NftChain.at(NftHook.FORWARD, -10, false, "forward");
+    private static final NftChain FORWARD = HookPriority.HOST_ONLY.chain(NftHook.FORWARD);
 
     private final ManagedTable table;
     private final ExposedAddressStore store;

@@ -7,6 +7,7 @@ import static io.fastdp.netlink.nft.FieldValue.u8;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.forwarding.plan.CleartextGuardPlan;
 import io.fastdp.controller.kernel.EspTranslations.Translation;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
@@ -42,11 +43,8 @@ import java.util.function.Supplier;
  * {@link EspTranslations} has found. The kernel consults no further NAT chain for a connection that is bound.
  */
 final class CleartextRules {
-    /** After all rules that translate or reroute a packet in this hook. */
-    private static final NftChain OUTPUT = NftChain.at(NftHook.OUTPUT, Integer.MAX_VALUE, false, "output");
 
-    /** The earliest priority that the kernel accepts for a NAT chain. */
-    private static final int FIRST_NAT = -199;
+    private static final NftChain OUTPUT = HookPriority.CLEARTEXT.chain(NftHook.OUTPUT);
 
     private static final String UDP_CHAIN = "udp-packets";
     private static final String ICMP_CHAIN = "icmp-packets";
@@ -95,7 +93,7 @@ final class CleartextRules {
         addMap(table, destinations, newDestinations);
         for (NftHook hook : List.of(NftHook.OUTPUT, NftHook.POSTROUTING, NftHook.PREROUTING, NftHook.INPUT)) {
             String name = "nat-" + hook.name().toLowerCase(Locale.ROOT);
-            table.natChain(NftChain.at(hook, FIRST_NAT, false, name), natRules(hook));
+            table.natChain(HookPriority.IPSEC_NAT.chain(hook, name), natRules(hook));
         }
         return table;
     }

@@ -3,6 +3,7 @@ package io.fastdp.controller.kernel;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
@@ -40,8 +41,7 @@ final class SenderFilter implements AutoCloseable {
     /** A mesh has at most this many short ids. With more addresses, the kernel refuses the change. */
     private static final int MAX_NEIGHBOURS = 4096;
 
-    /** After the host's filter (0) and source NAT (100), so that the chain sees what the VXLAN socket would get. */
-    private static final NftChain INPUT = NftChain.at(NftHook.INPUT, 200, false, "input");
+    private static final NftChain INPUT = HookPriority.VXLAN_SENDERS.chain(NftHook.INPUT);
 
     private static final String NEIGHBOURS = "neighbours";
     private static final String REFUSED = "refused";

@@ -2,6 +2,7 @@ package io.fastdp.controller.neighbour;
 
 import io.fastdp.controller.attach.PortFilter;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.EtherTypes;
@@ -60,7 +61,7 @@ public final class ProbeReplyFilter {
 
         @Override
         public NftChange addTo(TableChanges table) {
-            return table.addEgressChain(chainName(), device);
+            return HookPriority.PROBE_REPLIES.addDeviceChain(table, chainName(), device);
         }
 
         @Override

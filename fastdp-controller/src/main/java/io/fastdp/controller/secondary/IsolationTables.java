@@ -1,14 +1,15 @@
 package io.fastdp.controller.secondary;
 
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.firewall.table.AgentMark;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
@@ -27,13 +28,6 @@ import java.util.Map;
  * agent's packet sockets, before they are dropped. Confined to one thread; blocks on the kernel.
  */
 public final class IsolationTables implements Closeable {
-    /** Before reassembly (-400), connection tracking (-200) and the rules of other programs. */
-    private static final int PRIORITY = -500;
-
-    /** After the rules of other programs. */
-    private static final int LAST_PRIORITY = 10_000;
-
-    private static final NftChain INPUT = NftChain.at(NftHook.INPUT, PRIORITY, false, "input");
 
     private static final int PACKET_HOST = 0; // linux/if_packet.h
 
@@ -61,17 +55,22 @@ public final class IsolationTables implements Closeable {
             table.counter(hook.entered()).counter(hook.passed());
         }
         table.chain(
-                NftChain.at(NftHook.PREROUTING, PRIORITY, false, "prerouting"),
+                HookPriority.SECONDARY_FIRST.chain(NftHook.PREROUTING),
                 List.of(
                         FirewallHook.PREROUTING4.countEntered(bridge),
                         FirewallHook.PREROUTING6.countEntered(bridge),
                         // NAT applies only to tracked packets.
-                        from(bridge).untracked().markBits(~0, ReturnRoutes.MARK).accept(),
+                        from(bridge)
+                                .untracked()
+                                .markBits(~0, AgentMark.SECONDARY.bits())
+                                .accept(),
                         // A port that another program has taken out of the bridge.
                         fromOwnLink().drop()));
-        table.chain(INPUT, List.of(from(bridge).drop()));
         table.chain(
-                NftChain.at(NftHook.FORWARD, PRIORITY, false, "forward"),
+                HookPriority.SECONDARY_FIRST.chain(NftHook.INPUT),
+                List.of(from(bridge).drop()));
+        table.chain(
+                HookPriority.SECONDARY_FIRST.chain(NftHook.FORWARD),
                 List.of(
                         from(bridge).outgoing(bridge, false).drop(),
                         NftRule.builder()
@@ -82,13 +81,13 @@ public final class IsolationTables implements Closeable {
                         FirewallHook.FORWARD6.countEntered(bridge)));
         // These chains see what the host's firewall has let through.
         table.chain(
-                NftChain.at(NftHook.PREROUTING, LAST_PRIORITY, false, "after-prerouting"),
+                HookPriority.SECONDARY_LAST.chain(NftHook.PREROUTING, "after-prerouting"),
                 List.of(
                         FirewallHook.PREROUTING4.countPassed(bridge),
                         FirewallHook.PREROUTING6.countPassed(bridge),
                         from(bridge).markBits(~0, 0).goOn()));
         return table.chain(
-                NftChain.at(NftHook.FORWARD, LAST_PRIORITY, false, "after-forward"),
+                HookPriority.SECONDARY_LAST.chain(NftHook.FORWARD, "after-forward"),
                 List.of(FirewallHook.FORWARD4.countPassed(bridge), FirewallHook.FORWARD6.countPassed(bridge)));
     }
 
@@ -100,7 +99,7 @@ public final class IsolationTables implements Closeable {
         NftRule reserved = fromOwnLink()
                 .between(PacketField.link(0, MacAddress.BYTES), FIRST_RESERVED, LAST_RESERVED, true)
                 .drop();
-        return new TableContent().chain(INPUT, List.of(toHost, reserved));
+        return new TableContent().chain(HookPriority.SECONDARY_FRAMES.chain(NftHook.INPUT), List.of(toHost, reserved));
     }
 
     private static NftRule.Builder from(String bridge) {

@@ -1,5 +1,6 @@
 package io.fastdp.controller.secondary;
 
+import io.fastdp.firewall.table.AgentMark;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.Sysctl;
@@ -20,13 +21,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a secondary network's bridged packets pass the reverse path checks of host firewalls, such as firewalld's. Those
- * require a route to the sender over the bridge. Here, only packets with {@link #MARK} have one. The {@link
+ * require a route to the sender over the bridge. Here, only packets with {@link AgentMark#SECONDARY} have one. The {@link
  * IsolationTables} clear that mark before routing, so no packet ever takes these routes. Confined to one thread; blocks
  * on the kernel.
  */
 public final class ReturnRoutes {
-    /** It is compared whole, and has none of the bits on which kube-proxy, Calico, Cilium, AWS or portmap act. */
-    static final int MARK = 0x105d;
+    private static final int MARK = AgentMark.SECONDARY.bits();
 
     private static final int PRIORITY = 681;
     private static final int TABLE = 6786;

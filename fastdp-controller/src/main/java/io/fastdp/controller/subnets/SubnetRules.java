@@ -8,6 +8,7 @@ import static io.fastdp.netlink.nft.PacketField.SOURCE_MAC;
 import com.google.common.collect.ImmutableSetMultimap;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.ipam.address.Cidr;
@@ -23,7 +24,6 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -33,9 +33,6 @@ import java.util.Set;
 final class SubnetRules {
     private static final NftSet MEMBERS = NftSet.of("members", FieldType.INTERFACE_INDEX);
     private static final String TO_HOST = "to-host";
-
-    /** Before br_netfilter, so that conntrack never sees a refused frame. */
-    private static final int PRIORITY = -410;
 
     /** Sets of a fixed size are faster. A bridge has at most 1024 ports, and deleted ones stay for a moment. */
     private static final int SET_SIZE = 4096;
@@ -85,11 +82,11 @@ final class SubnetRules {
         leave.add(isolated(SOURCE_MAC, range).drop());
         leave.add(onMemberPort(OUTGOING_INDEX).drop());
         return table.chain(NftChain.of(TO_HOST), toHost())
-                .chain(at(NftHook.PREROUTING), enter)
-                .chain(at(NftHook.POSTROUTING), leave)
+                .chain(HookPriority.SUBNETS.chain(NftHook.PREROUTING), enter)
+                .chain(HookPriority.SUBNETS.chain(NftHook.POSTROUTING), leave)
                 // Frames for the reserved addresses of IEEE 802.1D come here without passing prerouting.
                 .chain(
-                        at(NftHook.INPUT),
+                        HookPriority.SUBNETS.chain(NftHook.INPUT),
                         List.of(
                                 isolated(SOURCE_MAC, range).goTo(TO_HOST),
                                 onMemberPort(INCOMING_INDEX).drop()));
@@ -118,10 +115,6 @@ final class SubnetRules {
     private static void fill(TableContent table, NftSet set, Set<LinkIndex> ports) {
         table.set(set, (make, it) -> make.addFixedSet(it, SET_SIZE))
                 .fill(set, SetContent.of(ports, port -> FieldValue.u32(port.value())));
-    }
-
-    private static NftChain at(NftHook hook) {
-        return NftChain.at(hook, PRIORITY, false, hook.name().toLowerCase(Locale.ROOT));
     }
 
     private static NftRule.Builder onMemberPort(PacketField port) {

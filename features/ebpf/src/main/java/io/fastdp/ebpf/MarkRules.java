@@ -7,6 +7,8 @@ import static io.fastdp.netlink.nft.PacketField.CONNECTION_STATUS;
 import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
 
 import com.google.common.primitives.Longs;
+import io.fastdp.firewall.table.AgentMark;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.netlink.nft.FieldValue;
@@ -21,19 +23,9 @@ import java.util.List;
  * have accepted, so that the programs learn from them. It also drops the notices of {@code resets.h}. Pure.
  */
 final class MarkRules {
-    /** The bits of the packet mark, as in {@code cache.h}. */
-    static final int ESTABLISHED = 0x0400_0000;
-
-    static final int TRANSLATED = 0x0800_0000;
-
-    /**
-     * The bit of the connection mark that tells {@link TrackedEntries} which entries to extend. It is not {@link
-     * #ESTABLISHED}, because a host's rule may copy the connection mark to the packet.
-     */
-    static final int CONNECTION = TRANSLATED;
-
-    /** After the filters. A packet that a later chain drops never reaches the programs. */
-    private static final int PRIORITY = 200;
+    static final int ESTABLISHED = AgentMark.CACHE_ESTABLISHED.bits();
+    static final int TRANSLATED = AgentMark.CACHE_TRANSLATED.bits();
+    static final int CONNECTION = AgentMark.CACHED_CONNECTION.bits();
 
     private static final int STATE_ESTABLISHED = 2;
     /** {@code IPS_SEQ_ADJUST} and {@code IPS_HELPER}: conntrack must see every packet of such a connection. */
@@ -81,7 +73,7 @@ final class MarkRules {
         return new TableContent()
                 .chain(NftChain.of(NOTICE), List.of(restores, NftRule.builder().drop()))
                 .chain(NftChain.of(MARK), marks)
-                .chain(NftChain.at(NftHook.FORWARD, PRIORITY, false, "forward"), List.of(notices, selects));
+                .chain(HookPriority.EBPF.chain(NftHook.FORWARD), List.of(notices, selects));
     }
 
     private static NftRule.Builder tcp() {

@@ -5,6 +5,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
@@ -39,9 +40,8 @@ import org.slf4j.LoggerFactory;
  * because their reverse path filters expect the range on the bridge. Thread-safe; blocks on the kernel.
  */
 public final class RoutedRange implements AttachedContainers.Listener, Closeable {
-    private static final NftChain BEFORE_CONNTRACK = NftChain.at(NftHook.PREROUTING, -300, false, "prerouting");
-    private static final NftChain BEFORE_MASQUERADING =
-            NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT - 1, false, "postrouting");
+    private static final NftChain BEFORE_CONNTRACK = HookPriority.ROUTED_RANGE_TRANSIT.chain(NftHook.PREROUTING);
+    private static final NftChain BEFORE_MASQUERADING = HookPriority.ROUTED_RANGE_NAT.chain(NftHook.POSTROUTING);
     private static final NftSet LOCAL = NftSet.of("local", FieldType.IPV4_ADDRESS);
     private static final NftSet NODES = NftSet.of("nodes", FieldType.IPV4_ADDRESS);
 

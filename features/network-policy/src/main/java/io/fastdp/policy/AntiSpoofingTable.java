@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.PolicyDropChains;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpVersion;
@@ -29,9 +30,6 @@ import java.util.stream.Stream;
  * keeps pods that a policy isolates from using them for connections.
  */
 record AntiSpoofingTable(CompilerSettings settings) {
-    private static final int AHEAD_OF_ALL = -300;
-    /** Priority of the filter for bridges; at 0 a chain gets no packets if br_netfilter is loaded. */
-    private static final int FILTER = -200;
 
     private static final int IGMP = 2;
     /** The multicast bit of a MAC address, which broadcast has too. */
@@ -78,7 +76,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
         List<Chain> chains = new ArrayList<>(chains(!limited.isEmpty()));
         // The hook costs every frame time, so it exists only while it can drop one.
         if (!isolated.isEmpty() || !settings.allowMulticast()) {
-            chains.add(Chain.at(NftHook.FORWARD, FILTER, "unrouted", forwarded()));
+            chains.add(Chain.at(NftHook.FORWARD, HookPriority.POLICY_UNROUTED, "unrouted", forwarded()));
         }
         return Table.of(id, List.of(REFUSE), sets, chains);
     }
@@ -101,7 +99,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
 
     private List<Chain> chains(boolean hasLimited) {
         return List.of(
-                Chain.at(NftHook.PREROUTING, AHEAD_OF_ALL, "sources", arriving()),
+                Chain.at(NftHook.PREROUTING, HookPriority.POLICY_SOURCES, "sources", arriving()),
                 Chain.of(FROM_POD, fromPod(hasLimited)),
                 Chain.of(BETWEEN, betweenPods()),
                 FilterChains.refusing(REFUSE, "source", List.of()));

@@ -3,6 +3,7 @@ package io.fastdp.policy;
 import static io.fastdp.policy.model.PolicyType.EGRESS;
 import static io.fastdp.policy.model.PolicyType.INGRESS;
 
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftVerdict;
@@ -37,10 +38,6 @@ import java.util.Optional;
  * @param pods a network that contains every IPv4 address in those sets and in the verdict maps, if they are known
  */
 record BaseChains(Map<IpVersion, String> network, Optional<IpPrefix> pods, NameChains names) {
-    /** After DNAT (-100) and before the host's own filter (0). */
-    private static final int EGRESS_PRIORITY = -10;
-
-    private static final int INGRESS_PRIORITY = -5;
 
     /**
      * Chains for each direction. Those for egress are staged, so that they have their hooks before they take over from
@@ -79,7 +76,7 @@ record BaseChains(Map<IpVersion, String> network, Optional<IpPrefix> pods, NameC
         List<Rule> output = beforeOutputEvaluation(checksEgress);
         output.addAll(evaluation);
 
-        int priority = type == EGRESS ? EGRESS_PRIORITY : INGRESS_PRIORITY;
+        HookPriority priority = type == EGRESS ? HookPriority.POLICY_EGRESS : HookPriority.POLICY_INGRESS;
         return List.of(
                 Chain.at(NftHook.FORWARD, priority, type.toString(), forward),
                 Chain.of(slowPath, rest),

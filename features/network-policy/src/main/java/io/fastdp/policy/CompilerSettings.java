@@ -8,8 +8,6 @@ package io.fastdp.policy;
  * @param antiSpoofing whether to drop pod frames with a spoofed source address; needs the nftables bridge family
  */
 public record CompilerSettings(String node, boolean allowMulticast, boolean antiSpoofing) {
-    /** The NFLOG group of Weave Net's policy controller, on which existing log readers listen. */
-    public static final int LOG_GROUP = 86;
 
     /** The defaults. */
     public static CompilerSettings of(String node) {

@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.firewall.table.PolicyDropChains;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
@@ -304,7 +305,7 @@ record FilterChains(CompilerSettings settings) {
     /** A chain that logs the reason, counts and drops, after some exceptions. */
     static Chain refusing(String name, String reason, List<Rule> exceptions) {
         List<Rule> rules = new ArrayList<>(exceptions);
-        rules.add(Rule.of(new RuleAction.Log(CompilerSettings.LOG_GROUP, reason)));
+        rules.add(Rule.of(new RuleAction.Log(PacketChannel.BLOCKED_CONNECTIONS.number(), reason)));
         rules.add(Rule.of(new RuleAction.Count(name)));
         rules.add(Rule.of(NftVerdict.DROP));
         return Chain.of(name, rules);

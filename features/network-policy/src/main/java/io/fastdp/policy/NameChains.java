@@ -3,6 +3,7 @@ package io.fastdp.policy;
 import static io.fastdp.netlink.nft.NftVerdict.goTo;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.firewall.table.AgentMark;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.model.Protocol;
@@ -67,7 +68,7 @@ record NameChains(NameResolution resolution, Set<IpVersion> families, List<InetA
     /** The rules for an egress packet that is about to be refused. It waits only once. */
     List<Rule> beforeRefusal() {
         return holds()
-                ? List.of(Rule.of(NftVerdict.jump(HOLD), new Match.Bits(Field.MARK, RuleAction.Hold.MARK, false)))
+                ? List.of(Rule.of(NftVerdict.jump(HOLD), new Match.Bits(Field.MARK, AgentMark.HELD.bits(), false)))
                 : List.of();
     }
 

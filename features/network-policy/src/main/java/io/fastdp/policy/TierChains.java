@@ -6,6 +6,7 @@ import static io.fastdp.netlink.nft.NftVerdict.goTo;
 import static io.fastdp.netlink.nft.NftVerdict.jump;
 import static io.fastdp.policy.TierMark.ALLOWED;
 
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftVerdict;
@@ -28,8 +29,6 @@ import java.util.Set;
  * one of those evaluations.
  */
 record TierChains(FilterChains filter, Set<IpVersion> families) {
-    /** After IPVS, so that the addresses of Services do not count as the node's. */
-    private static final int INPUT_PRIORITY = 110;
 
     private static final String TO_NODE = "egress-to-node";
 
@@ -134,7 +133,7 @@ record TierChains(FilterChains filter, Set<IpVersion> families) {
                 Rule.of(jump(refused(PolicyType.EGRESS))),
                 Rule.of(NftVerdict.DROP)));
         return List.of(
-                Chain.at(NftHook.INPUT, INPUT_PRIORITY, "egress-input", input),
+                Chain.at(NftHook.INPUT, HookPriority.POLICY_TO_NODE, "egress-input", input),
                 Chain.of(TO_NODE, rules),
                 Chain.of(allowed, List.of(Rule.of(TierMark.END), Rule.of(ACCEPT))));
     }

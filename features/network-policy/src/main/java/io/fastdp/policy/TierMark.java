@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.firewall.table.AgentMark;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.model.ClusterRule;
 import io.fastdp.policy.table.Field;
@@ -13,23 +14,22 @@ import io.fastdp.policy.table.RuleAction;
 enum TierMark {
     /** No rule has matched. At the end of an evaluation, this means that NetworkPolicy refuses the packet. */
     UNDECIDED(0),
-    ALLOWED(0x1000_0000),
-    DENIED(0x2000_0000),
-    PASSED(0x3000_0000);
+    ALLOWED(1),
+    DENIED(2),
+    PASSED(3);
 
-    private static final int RESULT = 0x3000_0000;
-    /** Set during an evaluation if the peer is in the pod network, but is neither a known pod nor a bridge. */
-    static final int UNKNOWN_PEER = 0x4000_0000;
+    private static final int RESULT = AgentMark.TIER_RESULT.bits();
+    static final int UNKNOWN_PEER = AgentMark.UNKNOWN_PEER.bits();
 
     static final Match IS_DECIDED = new Match.Bits(Field.MARK, RESULT, true);
     static final RuleAction BEGIN = new RuleAction.Mark(RESULT | UNKNOWN_PEER, 0, NftVerdict.CONTINUE);
     static final RuleAction END =
-            new RuleAction.Mark(RESULT | UNKNOWN_PEER | RuleAction.Hold.MARK, 0, NftVerdict.CONTINUE);
+            new RuleAction.Mark(RESULT | UNKNOWN_PEER | AgentMark.HELD.bits(), 0, NftVerdict.CONTINUE);
 
     private final int bits;
 
-    TierMark(int bits) {
-        this.bits = bits;
+    TierMark(int number) {
+        this.bits = number * Integer.lowestOneBit(AgentMark.TIER_RESULT.bits());
     }
 
     static TierMark of(ClusterRule.Action action) {

@@ -1,5 +1,6 @@
 package io.fastdp.firewall.backend;
 
+import io.fastdp.firewall.table.PacketChannel;
 import java.util.List;
 
 /**
@@ -54,7 +55,7 @@ public record FilterRule(List<FilterMatch> matches, Verdict verdict, String comm
             /** Continues after the jump to this chain. */
             RETURN,
             MASQUERADE,
-            /** Logs the packet for the policy controller, in group {@link HostRules#LOG_GROUP}, and continues. */
+            /** Logs the packet for the policy controller, in {@link PacketChannel#BLOCKED_CONNECTIONS}, and continues. */
             LOG,
             JUMP
         }

@@ -36,8 +36,6 @@ public record HostRules(
     public static final String POLICY_EGRESS = "WEAVE-NPC-EGRESS";
     /** The set of ranges that this node owns. */
     public static final String OWNED = "weaver-no-masq-local";
-    /** The NFLOG group in which the policy controller receives dropped connections. */
-    public static final int LOG_GROUP = 86;
 
     /** The comment that identifies the rule for the control port, whichever port it contains. */
     public static final String CONTROL_PORT_COMMENT = "Block non-local access to Weave Net control port";

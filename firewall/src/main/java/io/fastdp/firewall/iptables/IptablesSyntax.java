@@ -4,6 +4,7 @@ import io.fastdp.firewall.backend.FilterMatch;
 import io.fastdp.firewall.backend.FilterMatch.ConnectionState;
 import io.fastdp.firewall.backend.FilterRule;
 import io.fastdp.firewall.backend.HostRules;
+import io.fastdp.firewall.table.PacketChannel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +30,8 @@ public final class IptablesSyntax {
     private void target(FilterRule.Verdict verdict) {
         switch (verdict.kind()) {
             case JUMP -> add("-j", verdict.chain());
-            case LOG -> add("-j", "NFLOG", "--nflog-group", Integer.toString(HostRules.LOG_GROUP));
+            case LOG ->
+                add("-j", "NFLOG", "--nflog-group", Integer.toString(PacketChannel.BLOCKED_CONNECTIONS.number()));
             case ACCEPT, DROP, RETURN, MASQUERADE -> add("-j", verdict.kind().name());
         }
     }

@@ -7,6 +7,8 @@ import io.fastdp.firewall.backend.FilterMatch.Protocol;
 import io.fastdp.firewall.backend.FilterRule;
 import io.fastdp.firewall.backend.HostRules;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
+import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
@@ -41,11 +43,10 @@ final class NftablesEncoder {
         wanted.owned().map(NftablesEncoder::ranges).ifPresent(owned -> table.fill(OWNED, owned::stream));
         wanted.expose().ifPresent(expose -> table.chain(NftChain.of(HostRules.EXPOSE), rules(expose)));
         if (!wanted.input().isEmpty()) { // Even an empty base chain slows down every packet for this host.
-            table.chain(NftChain.at(NftHook.INPUT, 0, false, "input"), rules(wanted.input()));
+            table.chain(HookPriority.HOST_FILTER.chain(NftHook.INPUT), rules(wanted.input()));
         }
-        table.chain(NftChain.at(NftHook.FORWARD, 0, false, "forward"), rules(wanted.forward()));
-        return table.natChain(
-                NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), rules(wanted.nat()));
+        table.chain(HookPriority.HOST_FILTER.chain(NftHook.FORWARD), rules(wanted.forward()));
+        return table.natChain(HookPriority.HOST_NAT.chain(NftHook.POSTROUTING), rules(wanted.nat()));
     }
 
     private static List<NftRule> rules(List<FilterRule> rules) {
@@ -78,7 +79,7 @@ final class NftablesEncoder {
             case DROP -> built.drop();
             case RETURN -> built.goBack();
             case MASQUERADE -> built.masquerade();
-            case LOG -> built.log(HostRules.LOG_GROUP).goOn();
+            case LOG -> built.log(PacketChannel.BLOCKED_CONNECTIONS.number()).goOn();
             case JUMP -> built.jump(rule.verdict().chain());
         };
     }

@@ -31,6 +31,11 @@ public record NftChain(String name, Optional<Base> base) {
         return new NftChain(name, Optional.of(new Base(hook, priority, drops)));
     }
 
+    /** A base chain whose policy accepts the packets that reach its end. */
+    public static NftChain accepting(NftHook hook, int priority, String name) {
+        return at(hook, priority, /* drops= */ false, name);
+    }
+
     /** Whether forwarded IPv4 packets traverse this chain in the given table. */
     public boolean forwardsIpv4(TableName table) {
         return forwards(NftFamily.IP, table);

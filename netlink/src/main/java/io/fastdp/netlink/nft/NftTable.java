@@ -66,9 +66,9 @@ public record NftTable(String name, List<Ranges> sets, List<Chain> chains) {
 
     private static NftChange add(TableChanges make, String chain, Hook hook) {
         return switch (hook) {
-            case INPUT -> make.addChain(NftChain.at(NftHook.INPUT, 0, false, chain));
-            case FORWARD -> make.addChain(NftChain.at(NftHook.FORWARD, 0, false, chain));
-            case SOURCE_NAT -> make.addNatChain(NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, chain));
+            case INPUT -> make.addChain(NftChain.accepting(NftHook.INPUT, 0, chain));
+            case FORWARD -> make.addChain(NftChain.accepting(NftHook.FORWARD, 0, chain));
+            case SOURCE_NAT -> make.addNatChain(NftChain.accepting(NftHook.POSTROUTING, NftChain.SOURCE_NAT, chain));
         };
     }
 

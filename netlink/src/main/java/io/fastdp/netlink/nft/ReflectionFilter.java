@@ -23,7 +23,7 @@ public final class ReflectionFilter implements Closeable {
     private static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX, FieldType.INTERFACE_INDEX);
 
     private static final int NF_BR_PRI_FILTER_BRIDGED = -200;
-    private static final NftChain CHAIN = NftChain.at(NftHook.FORWARD, NF_BR_PRI_FILTER_BRIDGED, false, "forward");
+    private static final NftChain CHAIN = NftChain.accepting(NftHook.FORWARD, NF_BR_PRI_FILTER_BRIDGED, "forward");
 
     private static final NftRule RULE = NftRule.builder()
             // The lowest bit of the first octet is set for multicast and broadcast.

@@ -90,7 +90,12 @@ public final class TableChanges {
      * Linux 5.16 refuse it.
      */
     public NftChange addEgressChain(String name, String device) {
-        return addDeviceChain(name, device, Nft.NF_NETDEV_EGRESS, 0);
+        return addEgressChain(name, device, 0);
+    }
+
+    /** Like {@link #addEgressChain(String, String)}, with a priority. */
+    public NftChange addEgressChain(String name, String device, int priority) {
+        return addDeviceChain(name, device, Nft.NF_NETDEV_EGRESS, priority);
     }
 
     /** Adds a base chain for the frames that a device receives, to a table of the family {@code netdev}. */

@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.fastdp.netlink.NetlinkKernel;
@@ -110,6 +111,22 @@ class ArchitectureTest {
                 .resideInAPackage("io.fastdp.diagnostics..")
                 .should()
                 .callMethod(NetlinkKernel.class, "host")
+                .check(PROGRAM);
+    }
+
+    @Test
+    void baseChainsTakeTheirPrioritiesFromTheRegistry() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.fastdp.netlink..")
+                .and()
+                .haveNameNotMatching(".*[.](HookPriority|SamplingTable)")
+                .should()
+                .callMethodWhere(DescribedPredicate.describe(
+                        "a base chain is made",
+                        call -> call.getTarget()
+                                .getFullName()
+                                .matches(".*[.](NftChain[.](at|accepting)|TableChanges[.]add(In|E)gressChain)[(].*")))
                 .check(PROGRAM);
     }
 

@@ -5,6 +5,7 @@ import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
@@ -33,7 +34,9 @@ enum ExitHook {
         TableChanges table = new TableChanges(AgentTable.DIRECT.in(NftFamily.NETDEV));
         String trial = "trial";
         var changes = List.of(
-                table.addTable(), table.addEgressChain(trial, DirectRoutingResources.PORT), table.deleteChain(trial));
+                table.addTable(),
+                HookPriority.DIRECT_EGRESS.addDeviceChain(table, trial, DirectRoutingResources.PORT),
+                table.deleteChain(trial));
         if (NetlinkCalls.attempt(() -> nft.commit(changes), Errno.EOPNOTSUPP)) {
             return EGRESS;
         }

@@ -3,6 +3,7 @@ package io.fastdp.direct.kernel;
 import static io.fastdp.netlink.nft.PacketField.SOURCE_MAC;
 
 import io.fastdp.controller.device.DirectRoutingResources;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldValue;
@@ -23,9 +24,6 @@ final class ProbeRules {
     private static final long GROUP = 0x0100_0000_0000L;
     private static final FieldValue GROUP_BIT = FieldValue.mac(MacAddress.of(GROUP));
     private static final FieldValue AGENT = FieldValue.mac(DirectRoutingResources.PROBE_MAC);
-
-    /** Before the source guard (-400). */
-    private static final int PREROUTING_PRIORITY = -500;
 
     private static final String OWN = "from-agent";
 
@@ -55,7 +53,8 @@ final class ProbeRules {
                         : renewal.drop());
         if (node.exitHook() == ExitHook.EGRESS) {
             own.add(NftRule.builder().forwardTo(node.port().index()));
-            table.chain(new DeviceChain(true, node.port().index(), node.port().name(), toCards));
+            table.chain(new DeviceChain(
+                    HookPriority.DIRECT_EGRESS, node.port().index(), node.port().name(), toCards));
         } else {
             own.addAll(toCards);
             own.add(NftRule.builder().drop());
@@ -73,7 +72,7 @@ final class ProbeRules {
                         true)
                 .renew(Rules.LEASE.name(), PacketField.ETHER_TYPE)
                 .drop();
-        table.chain(NftChain.at(NftHook.PREROUTING, PREROUTING_PRIORITY, false, "prerouting"), List.of(renewal));
+        table.chain(HookPriority.DIRECT_RENEWALS.chain(NftHook.PREROUTING), List.of(renewal));
     }
 
     private static NftRule.Builder from(LinkIndex card) {

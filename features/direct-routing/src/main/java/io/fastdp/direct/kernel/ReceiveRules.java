@@ -6,6 +6,7 @@ import static io.fastdp.netlink.nft.PacketField.SOURCE_MAC;
 import io.fastdp.direct.path.AddressPlan;
 import io.fastdp.direct.path.Agreement;
 import io.fastdp.direct.path.DirectPaths;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.IpVersion;
@@ -96,8 +97,11 @@ final class ReceiveRules {
             table.chain(NftChain.of(chain), fromCard(table, node, network, plan));
             onPort.addAll(restore(table, version, plan));
         }
-        devices.cards().forEach(card -> table.chain(new DeviceChain(false, card.link(), card.name(), onCard)));
-        table.chain(new DeviceChain(false, node.port().index(), node.port().name(), onPort));
+        devices.cards()
+                .forEach(card ->
+                        table.chain(new DeviceChain(HookPriority.DIRECT_INGRESS, card.link(), card.name(), onCard)));
+        table.chain(new DeviceChain(
+                HookPriority.DIRECT_INGRESS, node.port().index(), node.port().name(), onPort));
     }
 
     private static NftRule.Builder from(NftSet peers) {

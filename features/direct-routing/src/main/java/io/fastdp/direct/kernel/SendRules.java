@@ -8,6 +8,7 @@ import io.fastdp.direct.path.AddressPlan;
 import io.fastdp.direct.path.Agreement;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Segment;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.IpVersion;
@@ -37,9 +38,6 @@ final class SendRules {
      * tests the tunnel with it.
      */
     private static final FieldValue ON_LINK_TTL = FieldValue.u8(255);
-
-    /** After the rules of other programs, and before br_netfilter, which ends the hook. */
-    private static final int POSTROUTING_PRIORITY = Integer.MAX_VALUE - 1;
 
     /** The most ports that a Linux bridge can have. */
     private static final int MAX_PORTS = 1024;
@@ -143,14 +141,14 @@ final class SendRules {
             table.set(EXITS, (make, set) -> make.addFixedSet(set, MAX_PORTS))
                     .fill(EXITS, SetContent.of(devices.exits().keySet(), exit -> FieldValue.u32(exit.value())));
             table.chain(
-                    NftChain.at(NftHook.POSTROUTING, POSTROUTING_PRIORITY, false, "postrouting"),
+                    HookPriority.DIRECT_EXIT.chain(NftHook.POSTROUTING),
                     List.of(NftRule.builder()
                             .in(EXITS.name(), true, PacketField.OUTGOING_INDEX)
                             .goTo(DIVERT)));
         } else {
             List<NftRule> rules = List.of(NftRule.builder().goTo(DIVERT));
-            devices.exits()
-                    .forEach((exit, name) -> table.chain(new DeviceChain(hook == ExitHook.EGRESS, exit, name, rules)));
+            HookPriority side = hook == ExitHook.EGRESS ? HookPriority.DIRECT_EGRESS : HookPriority.DIRECT_INGRESS;
+            devices.exits().forEach((exit, name) -> table.chain(new DeviceChain(side, exit, name, rules)));
         }
     }
 }

@@ -5,12 +5,12 @@ import static io.fastdp.netlink.nft.PacketField.SOURCE_MAC;
 
 import io.fastdp.direct.path.AddressPlan;
 import io.fastdp.direct.path.Agreement;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
@@ -28,8 +28,6 @@ import java.util.stream.Collectors;
  * containers' bridge clears the exemption, so the packets are tracked there like tunnelled ones. Stateless.
  */
 final class UplinkBridgeRules {
-    /** Before the bridge's own conntrack (-200) and br_netfilter (0). */
-    private static final int PRIORITY = -450;
 
     /** The ports of those bridges, each with the MAC address of the card above it. */
     private static final NftSet PORTS = NftSet.of("uplink-ports", FieldType.INTERFACE_INDEX, FieldType.MAC_ADDRESS);
@@ -56,6 +54,6 @@ final class UplinkBridgeRules {
                 .toList();
         table.fill(PORTS, SetContent.of(ports, key -> key))
                 .fill(PEERS, SetContent.of(peers, FieldValue::mac))
-                .chain(NftChain.at(NftHook.PREROUTING, PRIORITY, false, "uplink"), rules);
+                .chain(HookPriority.DIRECT_UPLINK.chain(NftHook.PREROUTING, "uplink"), rules);
     }
 }

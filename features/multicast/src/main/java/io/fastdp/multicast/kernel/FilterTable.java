@@ -12,6 +12,7 @@ import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.mesh.peer.ShortId;
@@ -66,8 +67,7 @@ final class FilterTable {
     /** Expired elements count towards a set's size until the kernel collects them. */
     private static final int LEASE_SIZE = 64;
 
-    /** Before defragmentation (-400), the raw table (-300) and conntrack (-200), so that a dropped copy costs little. */
-    private static final NftChain OUTPUT = NftChain.at(NftHook.OUTPUT, -450, false, "output");
+    private static final NftChain OUTPUT = HookPriority.MULTICAST.chain(NftHook.OUTPUT);
 
     private static final NftChain GROUP = NftChain.of("group-address");
     private static final NftChain FILTERABLE = NftChain.of("filterable");

@@ -4,6 +4,7 @@ import static io.fastdp.controller.device.DeviceNames.WIREGUARD;
 import static io.fastdp.netlink.nft.FieldValue.be16;
 import static io.fastdp.netlink.nft.FieldValue.u8;
 
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftHook;
@@ -18,8 +19,8 @@ import java.util.List;
  * apply the tunnel's exemption from IPsec policies to packets from another device. Pure.
  */
 final class TunnelRules {
-    /** After reassembly (-400), and before connection tracking and NAT. */
-    private static final NftChain PREROUTING = NftChain.at(NftHook.PREROUTING, -350, false, "prerouting");
+
+    private static final NftChain PREROUTING = HookPriority.WIREGUARD.chain(NftHook.PREROUTING);
 
     private static final String FROM_TUNNEL = "from-tunnel";
     private static final int TCP = 6;

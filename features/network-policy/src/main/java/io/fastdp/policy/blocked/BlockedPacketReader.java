@@ -1,10 +1,10 @@
 package io.fastdp.policy.blocked;
 
+import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.log.PacketLog;
-import io.fastdp.policy.CompilerSettings;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.Map;
@@ -50,8 +50,8 @@ public final class BlockedPacketReader implements Closeable {
         long now = System.nanoTime();
         try {
             if (packets.isEmpty() && now - retryDue >= 0) {
-                packets = Optional.of(PacketLog.open(kernel, CompilerSettings.LOG_GROUP, SNAP_LENGTH));
-                LOG.debug("Blocked connections are read from NFLOG group {}", CompilerSettings.LOG_GROUP);
+                packets = Optional.of(PacketLog.open(kernel, PacketChannel.BLOCKED_CONNECTIONS.number(), SNAP_LENGTH));
+                LOG.debug("Blocked connections are read from {}", PacketChannel.BLOCKED_CONNECTIONS);
                 lastError = "";
             }
             if (packets.isPresent()) {
@@ -63,7 +63,7 @@ public final class BlockedPacketReader implements Closeable {
             closeAndRetryLater(now);
             failed(
                     e.is(Errno.EBUSY)
-                            ? "another program reads NFLOG group " + CompilerSettings.LOG_GROUP
+                            ? "another program reads " + PacketChannel.BLOCKED_CONNECTIONS
                             : String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             // a fault of logging must not affect enforcement

@@ -2,6 +2,7 @@ package io.fastdp.policy.dns;
 
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.ReceiveLoop;
+import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -9,7 +10,6 @@ import io.fastdp.netlink.log.LoggedPacket;
 import io.fastdp.netlink.log.PacketLog;
 import io.fastdp.netlink.queue.PacketQueue;
 import io.fastdp.policy.names.DnsAnswer;
-import io.fastdp.policy.table.RuleAction;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,9 @@ public final class AnswerListener implements Closeable {
     public static AnswerListener start(NetlinkKernel kernel, Consumer<List<DnsAnswer>> learner)
             throws NetlinkException {
         AnswerListener listener = new AnswerListener(
-                kernel, PacketLog.openUnbatched(kernel, RuleAction.Copy.GROUP, COPY_BUFFER_BYTES), learner);
+                kernel,
+                PacketLog.openUnbatched(kernel, PacketChannel.DNS_ANSWERS.number(), COPY_BUFFER_BYTES),
+                learner);
         listener.run("fastdp-dns-answers", "Reading DNS answers for network policies", listener::readCopies);
         listener.run("fastdp-dns-resets", "Ending unreadable DNS connections", listener.terminator::terminateRequested);
         return listener;
@@ -70,7 +72,7 @@ public final class AnswerListener implements Closeable {
     /** Starts to read the queue, unless that is done already. */
     public void startHolding() throws NetlinkException {
         if (queue.isEmpty()) {
-            PacketQueue opened = PacketQueue.open(kernel, RuleAction.Hold.QUEUE, QUEUE_CAPACITY);
+            PacketQueue opened = PacketQueue.open(kernel, PacketChannel.HELD_PACKETS.number(), QUEUE_CAPACITY);
             queue = Optional.of(opened);
             run("fastdp-held-packets", "Reading the packets that wait for DNS answers", () -> readQueue(opened));
         }

@@ -1,5 +1,6 @@
 package io.fastdp.policy.table;
 
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftHook;
 import java.util.List;
@@ -16,17 +17,17 @@ public record Chain(NftChain chain, List<Rule> rules, boolean isStaged) {
 
     /** A regular chain, which is reached by a jump or goto. */
     public static Chain of(String name, List<Rule> rules) {
-        return new Chain(NftChain.of(name), rules, true);
+        return new Chain(NftChain.of(name), rules, /* isStaged= */ true);
     }
 
     /** A base chain on a netfilter hook. Packets that reach its end are accepted. */
-    public static Chain at(NftHook hook, int priority, String name, List<Rule> rules) {
-        return new Chain(NftChain.at(hook, priority, false, name), rules, false);
+    public static Chain at(NftHook hook, HookPriority priority, String name, List<Rule> rules) {
+        return new Chain(priority.chain(hook, name), rules, /* isStaged= */ false);
     }
 
     /** Returns this base chain for the first commit. Together with the present tables, it must change no verdict. */
     public Chain staged() {
-        return new Chain(chain, rules, true);
+        return new Chain(chain, rules, /* isStaged= */ true);
     }
 
     /** The name, which is unique within the table. */

@@ -1,5 +1,6 @@
 package io.fastdp.policy.table;
 
+import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.netlink.nft.NftVerdict;
 import java.util.List;
 
@@ -55,15 +56,9 @@ public sealed interface RuleAction {
     /** Replaces the bits of the packet mark that the mask selects, and then gives a verdict. */
     record Mark(int mask, int value, NftVerdict verdict) implements RuleAction {}
 
-    /** Copies the whole packet to an NFLOG group, at a limited rate, and goes on to the next rule. */
-    record Copy() implements RuleAction {
-        public static final int GROUP = 87;
-    }
+    /** Copies the whole packet to {@link PacketChannel#DNS_ANSWERS}, at a limited rate, and goes on to the next rule. */
+    record Copy() implements RuleAction {}
 
-    /** Marks the packet and sends it to an NFQUEUE, at a limited rate. Other packets go on to the next rule. */
-    record Hold() implements RuleAction {
-        public static final int QUEUE = 87;
-        /** The bit of the packet mark that shows that the packet has waited. */
-        public static final int MARK = 0x0200_0000;
-    }
+    /** Marks the packet and sends it to {@link PacketChannel#HELD_PACKETS}, at a limited rate. Other packets go on to the next rule. */
+    record Hold() implements RuleAction {}
 }

@@ -1,5 +1,7 @@
 package io.fastdp.policy.table;
 
+import io.fastdp.firewall.table.AgentMark;
+import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
@@ -61,13 +63,13 @@ public final class RuleEncoder {
         if (action instanceof RuleAction.Copy) {
             return builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
                     .limitOctets(COPIED_OCTETS_PER_SECOND)
-                    .log(RuleAction.Copy.GROUP)
+                    .log(PacketChannel.DNS_ANSWERS.number())
                     .goOn();
         }
         if (action instanceof RuleAction.Hold) {
             return builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
-                    .mark(RuleAction.Hold.MARK, true)
-                    .queue(RuleAction.Hold.QUEUE, queuesByTarget);
+                    .mark(AgentMark.HELD.bits(), true)
+                    .queue(PacketChannel.HELD_PACKETS.number(), queuesByTarget);
         }
         if (action instanceof RuleAction.Dispatch dispatch) {
             return builder.verdictFrom(dispatch.map(), fields(dispatch.key()));

@@ -5,6 +5,7 @@ import static io.fastdp.policy.enforcement.Objects.namespace;
 import static io.fastdp.policy.enforcement.Objects.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
@@ -26,7 +27,6 @@ import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.AttemptedConnection;
-import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.enforcement.ContainerBridgePort.PodId;
 import io.fastdp.policy.kernel.KernelTables;
@@ -302,7 +302,7 @@ class PolicyAgentKernelTest {
 
     @Test
     void policiesAreEnforcedWhileAnotherProgramReadsBlockedPackets() throws IOException {
-        try (PacketLog other = PacketLog.open(namespace.kernel(), CompilerSettings.LOG_GROUP, 64)) {
+        try (PacketLog other = PacketLog.open(namespace.kernel(), PacketChannel.BLOCKED_CONNECTIONS.number(), 64)) {
             PolicyAgent started = start();
 
             await(() -> isIsolated("10.32.0.3"));
@@ -327,7 +327,7 @@ class PolicyAgentKernelTest {
     }
 
     private boolean canReadBlocked() {
-        try (PacketLog other = PacketLog.open(namespace.kernel(), CompilerSettings.LOG_GROUP, 64)) {
+        try (PacketLog other = PacketLog.open(namespace.kernel(), PacketChannel.BLOCKED_CONNECTIONS.number(), 64)) {
             return other.lost() == 0;
         } catch (NetlinkException e) {
             return false;

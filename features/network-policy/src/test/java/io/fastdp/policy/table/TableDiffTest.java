@@ -2,6 +2,7 @@ package io.fastdp.policy.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.FieldType;
@@ -92,7 +93,7 @@ class TableDiffTest {
                 List.of(
                         accepting("new", "b"),
                         accepting("both", "b"),
-                        Chain.at(NftHook.FORWARD, 0, "base", List.of())));
+                        Chain.at(NftHook.FORWARD, HookPriority.POLICY_INGRESS, "base", List.of())));
 
         assertThat(TableDiff.staged(List.of(before), List.of(after)))
                 .containsExactly(table(
@@ -103,7 +104,7 @@ class TableDiffTest {
     @Test
     void partOfAnotherKindReplacesTheTable() {
         Chain jumped = Chain.of("c", List.of());
-        Chain entered = Chain.at(NftHook.FORWARD, 0, "c", List.of());
+        Chain entered = Chain.at(NftHook.FORWARD, HookPriority.POLICY_INGRESS, "c", List.of());
 
         assertThat(between(List.of(table(List.of(), List.of(jumped))), List.of(table(List.of(), List.of(entered)))))
                 .contains("delete table inet t");

@@ -1,8 +1,8 @@
 package io.fastdp.guard.table;
 
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.guard.owner.Address;
-import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
@@ -18,9 +18,6 @@ public sealed interface Hook extends TableContent.Chain {
         PREROUTING,
         INPUT;
 
-        /** Before the tables of network policies and direct routing. The bridge learns a source address after all of them. */
-        private static final int PRIORITY = -400;
-
         @Override
         public String chainName() {
             return name().toLowerCase(Locale.ROOT);
@@ -28,8 +25,7 @@ public sealed interface Hook extends TableContent.Chain {
 
         @Override
         public NftChange addTo(TableChanges table) {
-            return table.addChain(
-                    NftChain.at(this == INPUT ? NftHook.INPUT : NftHook.PREROUTING, PRIORITY, false, chainName()));
+            return table.addChain(HookPriority.SOURCES.chain(this == INPUT ? NftHook.INPUT : NftHook.PREROUTING));
         }
 
         @Override
@@ -51,7 +47,7 @@ public sealed interface Hook extends TableContent.Chain {
 
         @Override
         public NftChange addTo(TableChanges table) {
-            return table.addIngressChain(chainName(), device);
+            return HookPriority.SOURCES_ON_PORT.addDeviceChain(table, chainName(), device);
         }
 
         @Override

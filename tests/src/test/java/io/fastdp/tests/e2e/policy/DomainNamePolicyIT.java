@@ -7,9 +7,9 @@ import static io.fastdp.tests.lab.policy.BuildJobNetwork.resolve;
 import static io.fastdp.tests.lab.policy.LabDnsServer.addressOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.queue.PacketQueue;
-import io.fastdp.policy.table.RuleAction;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -86,7 +86,7 @@ class DomainNamePolicyIT {
         try (BuildJobNetwork network = new BuildJobNetwork();
                 PacketQueue taken = network.kubernetes()
                         .node()
-                        .inside(() -> PacketQueue.open(NetlinkKernel.host(), RuleAction.Hold.QUEUE, 1))) {
+                        .inside(() -> PacketQueue.open(NetlinkKernel.host(), PacketChannel.HELD_PACKETS.number(), 1))) {
             network.start(false);
 
             network.inPod(() -> PodSockets.connect(resolve("1.ok.test"), OutsideServers.PORT)
