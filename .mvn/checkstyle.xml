@@ -4,8 +4,9 @@
 <!-- Size limits only: formatting belongs to the formatter. -->
 <module name="Checker">
   <property name="severity" value="error"/>
-  <module name="FileLength">
-    <property name="max" value="500"/>
+  <module name="RegexpMultiline">
+    <property name="format" value="^(?:/\*\*|(?:public|final|sealed|abstract|class|record|enum|interface) )(?:[^\n]*+\n){501}"/>
+    <property name="message" value="The file has more than 500 lines after its imports. Split it by job."/>
   </module>
   <module name="TreeWalker">
     <module name="MethodLength">

@@ -118,7 +118,7 @@ final class HostRulesPlanner {
                                 FilterMatch.to(IpPrefix.parse("127.0.0.1/32")),
                                 new FilterMatch.Port(Protocol.TCP, port),
                                 new FilterMatch.NonLocalSource(),
-                                new FilterMatch.Conntrack(ConnectionState.ESTABLISHED, false))
+                                FilterMatch.notInState(ConnectionState.ESTABLISHED))
                         .withComment(HostRules.CONTROL_PORT_COMMENT)));
         if (options.expectPolicy()) {
             rules.add(FilterRule.of(Verdict.jump(HostRules.POLICY_EGRESS), FilterMatch.in(options.bridge())));
@@ -166,8 +166,7 @@ final class HostRulesPlanner {
                     .withComment(BEFORE_KUBE));
             rules.add(FilterRule.of(Verdict.jump(HostRules.POLICY), FilterMatch.out(bridge))
                     .withComment(BEFORE_KUBE));
-            rules.add(FilterRule.of(
-                    Verdict.LOG, FilterMatch.out(bridge), new FilterMatch.Conntrack(ConnectionState.NEW, true)));
+            rules.add(FilterRule.of(Verdict.LOG, FilterMatch.out(bridge), FilterMatch.inState(ConnectionState.NEW)));
             rules.add(FilterRule.of(Verdict.DROP, FilterMatch.out(bridge)));
         } else {
             rules.add(acceptBridged(bridge));
@@ -175,7 +174,7 @@ final class HostRulesPlanner {
         }
         rules.add(FilterRule.of(Verdict.ACCEPT, FilterMatch.in(bridge), FilterMatch.notOut(bridge)));
         rules.add(FilterRule.of(
-                Verdict.ACCEPT, FilterMatch.out(bridge), new FilterMatch.Conntrack(ConnectionState.ESTABLISHED, true)));
+                Verdict.ACCEPT, FilterMatch.out(bridge), FilterMatch.inState(ConnectionState.ESTABLISHED)));
         return rules;
     }
 

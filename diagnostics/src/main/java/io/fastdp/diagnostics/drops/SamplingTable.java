@@ -30,6 +30,18 @@ import java.util.stream.Stream;
  *
  * <p>Every packet of the node passes the base chains, so they have few rules, and these compare addresses first. The kernel does
  * that inline, whereas it calls a function for a protocol or a device.
+ *
+ * <p>The table of an IP family on the node has the most chains. If a port is watched, {@code ports} precedes {@code sample}.
+ *
+ * <pre>
+ * chain PREROUTING, OUTPUT  a watched packet → goto sample; from or to the peer → goto tunnel
+ * chain FORWARD             a translated connection → goto after-nat
+ * chain after-nat           a watched packet → goto sample
+ * chain tunnel              VXLAN, sleeve or ESP, within the rate limit → trace
+ * chain ports               from or to the watched port → goto sample
+ * chain sample              TCP → goto sample-tcp; within the rate limit → trace; count as skipped
+ * chain sample-tcp          SYN within its rate limit → trace; within the rate limit → trace; count as skipped
+ * </pre>
  */
 final class SamplingTable {
     /** The counter of the container's packets that exceeded the rate limit. */
@@ -66,7 +78,7 @@ final class SamplingTable {
         add(
                 NftChain.of(SAMPLE_TCP),
                 List.of(
-                        flag(protocol(ProbePacket.TCP).anyBit(TCP_FLAGS, FieldValue.u8(SYN), true)),
+                        flag(protocol(ProbePacket.TCP).hasAnyBit(TCP_FLAGS, FieldValue.u8(SYN))),
                         flag(NftRule.builder()),
                         skip));
         add(NftChain.of(SAMPLE), List.of(protocol(ProbePacket.TCP).goTo(SAMPLE_TCP), flag(NftRule.builder()), skip));
@@ -75,7 +87,7 @@ final class SamplingTable {
                     NftChain.of(PORTS),
                     Stream.of(PacketField.DESTINATION_PORT, PacketField.SOURCE_PORT)
                             .map(field -> protocol(traffic.protocol())
-                                    .equal(field, FieldValue.be16(traffic.port()), true)
+                                    .is(field, FieldValue.be16(traffic.port()))
                                     .goTo(SAMPLE))
                             .toList());
         }
@@ -120,17 +132,16 @@ final class SamplingTable {
                 NftChain.of(TUNNEL),
                 List.of(
                         flag(protocol(ProbePacket.UDP)
-                                .between(
+                                .isBetween(
                                         PacketField.DESTINATION_PORT,
                                         FieldValue.be16(traffic.meshPort()),
-                                        FieldValue.be16(traffic.meshPort() + 1),
-                                        true)),
+                                        FieldValue.be16(traffic.meshPort() + 1))),
                         flag(protocol(PacketFlow.ESP))));
         add(
                 NftHook.PREROUTING,
                 Iterables.concat(
                         sample(sampledBridge
-                                .map(bridge -> received().map(rule -> rule.incoming(bridge, false)))
+                                .map(bridge -> received().map(rule -> rule.incomingIsNot(bridge)))
                                 .orElseGet(this::bothWays)),
                         tunnel(PacketField::source)));
         // Only here does a packet of a Service or a masqueraded reply have the addresses of both ends.
@@ -139,7 +150,7 @@ final class SamplingTable {
                 NftHook.FORWARD,
                 mayTranslate
                         ? List.of(NftRule.builder()
-                                .anyBit(PacketField.CONNECTION_STATUS, TRANSLATED, true)
+                                .hasAnyBit(PacketField.CONNECTION_STATUS, TRANSLATED)
                                 .goTo(AFTER_NAT))
                         : List.of());
         add(NftHook.OUTPUT, Iterables.concat(sample(received()), tunnel(PacketField::destination)));
@@ -195,15 +206,15 @@ final class SamplingTable {
 
     private static NftRule.Builder with(
             NftRule.Builder rule, Function<IpVersion, PacketField> field, InetAddress address) {
-        return rule.equal(field.apply(IpVersion.of(address)), FieldValue.address(address), true);
+        return rule.is(field.apply(IpVersion.of(address)), FieldValue.address(address));
     }
 
     private static NftRule.Builder ofType(NftRule.Builder rule, int etherType) {
-        return rule.equal(PacketField.ETHER_TYPE, FieldValue.be16(etherType), true);
+        return rule.is(PacketField.ETHER_TYPE, FieldValue.be16(etherType));
     }
 
     private static NftRule.Builder protocol(int number) {
-        return NftRule.builder().equal(PacketField.PROTOCOL, FieldValue.u8(number), true);
+        return NftRule.builder().is(PacketField.PROTOCOL, FieldValue.u8(number));
     }
 
     private List<NftRule> sample(Stream<NftRule.Builder> selections) {

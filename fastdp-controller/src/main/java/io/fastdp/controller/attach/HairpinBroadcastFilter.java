@@ -21,6 +21,10 @@ import java.util.List;
  * Keeps the bridge from reflecting a container's own broadcasts back to it, as hairpin mode would. The reflection harms
  * a container that runs a virtual machine behind a bridge of its own: that inner bridge would learn the machine's MAC
  * address on the wrong port. The filter is an nftables table, and has no effect if the kernel does not support it.
+ *
+ * <pre>
+ * chain forward  to a group address, in and out through the same container's port → drop
+ * </pre>
  */
 public final class HairpinBroadcastFilter {
     /** Pairs of ingress and egress port in which both are the same. */
@@ -29,8 +33,8 @@ public final class HairpinBroadcastFilter {
     private static final NftChain CHAIN = HookPriority.REFLECTED.chain(NftHook.FORWARD);
     private static final NftRule RULE = NftRule.builder()
             // The lowest bit of the first octet is set for multicast and broadcast.
-            .anyBit(PacketField.link(0, 1), FieldValue.u8(1), true)
-            .in(PORTS.name(), true, PacketField.INCOMING_INDEX, PacketField.OUTGOING_INDEX)
+            .hasAnyBit(PacketField.link(0, 1), FieldValue.u8(1))
+            .isIn(PORTS.name(), PacketField.INCOMING_INDEX, PacketField.OUTGOING_INDEX)
             .drop();
 
     private HairpinBroadcastFilter() {}

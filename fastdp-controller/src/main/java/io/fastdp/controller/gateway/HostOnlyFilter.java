@@ -28,6 +28,11 @@ import java.util.stream.Stream;
 /**
  * Keeps the host from routing for the subnets of {@code expose --host-only}. Their addresses have a file of their own, because
  * earlier releases could not read another word in that of all exposed ones. Not thread-safe; blocks on the kernel.
+ *
+ * <pre>
+ * chain forward  between such a subnet and another device than the bridge → drop
+ *                between such a subnet and another exposed subnet → drop
+ * </pre>
  */
 final class HostOnlyFilter implements Closeable {
     private static final NftChain FORWARD = HookPriority.HOST_ONLY.chain(NftHook.FORWARD);
@@ -90,27 +95,21 @@ final class HostOnlyFilter implements Closeable {
         List<NftRule> rules = new ArrayList<>();
         for (IpPrefix subnet : subnets(closed)) {
             rules.add(rule(subnet)
-                    .incoming(bridge, false)
-                    .outgoing(bridge, true)
-                    .destination(subnet, true)
+                    .incomingIsNot(bridge)
+                    .outgoingIs(bridge)
+                    .destinationIn(subnet)
                     .drop());
             rules.add(rule(subnet)
-                    .incoming(bridge, true)
-                    .outgoing(bridge, false)
-                    .source(subnet, true)
+                    .incomingIs(bridge)
+                    .outgoingIsNot(bridge)
+                    .sourceIn(subnet)
                     .drop());
             for (IpPrefix other : subnets(exposed)) {
                 if (other.isIpv6() == subnet.isIpv6()
                         && !other.contains(subnet.address())
                         && !subnet.contains(other.address())) {
-                    rules.add(rule(subnet)
-                            .source(other, true)
-                            .destination(subnet, true)
-                            .drop());
-                    rules.add(rule(subnet)
-                            .source(subnet, true)
-                            .destination(other, true)
-                            .drop());
+                    rules.add(rule(subnet).sourceIn(other).destinationIn(subnet).drop());
+                    rules.add(rule(subnet).sourceIn(subnet).destinationIn(other).drop());
                 }
             }
         }
@@ -129,8 +128,7 @@ final class HostOnlyFilter implements Closeable {
     }
 
     private static NftRule.Builder rule(IpPrefix subnet) {
-        return NftRule.builder()
-                .equal(PacketField.IP_VERSION, subnet.isIpv6() ? PacketField.IPV6 : PacketField.IPV4, true);
+        return NftRule.builder().is(PacketField.IP_VERSION, subnet.isIpv6() ? PacketField.IPV6 : PacketField.IPV4);
     }
 
     @Override

@@ -112,11 +112,11 @@ final class CleartextRules {
 
     private TableContent filter(List<PacketField> portFields) {
         List<NftRule> udp = new ArrayList<>();
-        udp.add(NftRule.builder().equal(PacketField.IPSEC_ROUTE, YES, true).accept());
+        udp.add(NftRule.builder().is(PacketField.IPSEC_ROUTE, YES).accept());
         List<NftRule> icmp = new ArrayList<>();
         for (int port : plan.udpPorts()) {
             for (PacketField field : portFields) {
-                udp.add(protocol(UDP).equal(field, be16(port), true).goTo(CLEARTEXT));
+                udp.add(protocol(UDP).is(field, be16(port)).goTo(CLEARTEXT));
             }
             errorTypes().forEach(type -> icmp.add(quotingVxlan(type, port)));
         }
@@ -133,7 +133,7 @@ final class CleartextRules {
     }
 
     private static NftRule.Builder protocol(int number) {
-        return NftRule.builder().equal(PacketField.PROTOCOL, u8(number), true);
+        return NftRule.builder().is(PacketField.PROTOCOL, u8(number));
     }
 
     /** Destination unreachable, time exceeded, parameter problem, and redirect or packet too big (RFC 792, 4443). */
@@ -144,20 +144,20 @@ final class CleartextRules {
     /** If this host rejects a decrypted packet, its ICMP error carries the start of the frame back in cleartext. */
     private NftRule quotingVxlan(int icmpType, int port) {
         return NftRule.builder()
-                .equal(ICMP_TYPE, u8(icmpType), true)
-                .equal(PacketField.transport(ICMP_HEADER + version.protocolOffset(), 1), u8(UDP), true)
-                .equal(PacketField.transport(ICMP_HEADER + version.headerLength() + Short.BYTES, 2), be16(port), true)
+                .is(ICMP_TYPE, u8(icmpType))
+                .is(PacketField.transport(ICMP_HEADER + version.protocolOffset(), 1), u8(UDP))
+                .is(PacketField.transport(ICMP_HEADER + version.headerLength() + Short.BYTES, 2), be16(port))
                 .goTo(CLEARTEXT);
     }
 
     private List<NftRule> cleartextRules() {
         List<NftRule> rules = new ArrayList<>();
-        rules.add(NftRule.builder().outgoing("lo", true).accept());
-        rules.add(NftRule.builder().outgoing(DeviceNames.WIREGUARD, true).accept());
+        rules.add(NftRule.builder().outgoingIs("lo").accept());
+        rules.add(NftRule.builder().outgoingIs(DeviceNames.WIREGUARD).accept());
         for (Network trusted : plan.trusted()) {
             if (IpVersion.of(trusted.first()) == version) {
                 IpPrefix prefix = new IpPrefix(trusted.first(), trusted.prefixLength());
-                rules.add(NftRule.builder().destination(prefix, true).accept());
+                rules.add(NftRule.builder().destinationIn(prefix).accept());
             }
         }
         rules.add(NftRule.builder().count(REFUSED).drop());
@@ -172,12 +172,12 @@ final class CleartextRules {
             Supplier<NftRule.Builder> vxlan = () -> NftRule.builder().destinationPort(UDP, port);
             for (NftRule.Builder rule : outbound
                     ? List.of(
-                            vxlan.get().equal(PacketField.IPSEC_ROUTE, YES, true),
-                            vxlan.get().outgoing(DeviceNames.WIREGUARD, true))
+                            vxlan.get().is(PacketField.IPSEC_ROUTE, YES),
+                            vxlan.get().outgoingIs(DeviceNames.WIREGUARD))
                     : List.of(
-                            vxlan.get().equal(PacketField.DECRYPTED, YES, true),
-                            vxlan.get().incoming(DeviceNames.WIREGUARD, true))) {
-                rules.add(ofSource ? rule.keepSource(version == IpVersion.IPV6) : rule.keepDestination(version));
+                            vxlan.get().is(PacketField.DECRYPTED, YES),
+                            vxlan.get().incomingIs(DeviceNames.WIREGUARD))) {
+                rules.add(ofSource ? rule.keepSource(version) : rule.keepDestination(version));
             }
         }
         NftRule.Builder esp = protocol(EspTranslations.ESP);

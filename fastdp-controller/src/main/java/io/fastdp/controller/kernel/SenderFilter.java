@@ -36,6 +36,11 @@ import org.slf4j.LoggerFactory;
  * <p>The tables belong to this class's netlink sockets, so no other program can change them, and {@code nft flush
  * ruleset} skips them. They therefore need no audit. They stay in the kernel when the process is killed, and the next
  * agent takes them over. Kernels before Linux 6.9 refuse such tables, and the caller then keeps the IPsec policies.
+ *
+ * <pre>
+ * chain input  UDP to a VXLAN port, from an address that is not in neighbours → count and drop
+ *              in IPv6: the protocol is known → accept; a first fragment → count and drop
+ * </pre>
  */
 final class SenderFilter implements AutoCloseable {
     /** A mesh has at most this many short ids. With more addresses, the kernel refuses the change. */
@@ -109,9 +114,9 @@ final class SenderFilter implements AutoCloseable {
         List<NftRule> rules = new ArrayList<>();
         for (int port : udpPorts) {
             rules.add(NftRule.builder()
-                    .equal(PacketField.DESTINATION_PORT, FieldValue.be16(port), true)
-                    .in(NEIGHBOURS, false, source)
-                    .equal(PacketField.PROTOCOL, FieldValue.u8(UDP), true)
+                    .is(PacketField.DESTINATION_PORT, FieldValue.be16(port))
+                    .isNotIn(NEIGHBOURS, source)
+                    .is(PacketField.PROTOCOL, FieldValue.u8(UDP))
                     .count(REFUSED)
                     .drop());
         }
@@ -129,10 +134,10 @@ final class SenderFilter implements AutoCloseable {
     private static List<NftRule> fragmentRules() {
         return List.of(
                 NftRule.builder()
-                        .between(PacketField.PROTOCOL, FieldValue.u8(0), FieldValue.u8(255), true)
+                        .isBetween(PacketField.PROTOCOL, FieldValue.u8(0), FieldValue.u8(255))
                         .accept(),
                 NftRule.builder()
-                        .anyBit(PacketField.IPV6_FRAGMENT, FieldValue.be16(OFFSET_BITS), false)
+                        .hasNoBit(PacketField.IPV6_FRAGMENT, FieldValue.be16(OFFSET_BITS))
                         .count(REFUSED)
                         .drop());
     }

@@ -25,6 +25,12 @@ import java.util.List;
  *
  * <p>The replies pass no hook of the bridge, so an nftables table has an egress chain on each container's port. Kernels
  * without that hook get no filter.
+ *
+ * <pre>
+ * chain PORT-INDEX  a frame that this host has made → goto local
+ * chain local       from the bridge's own MAC address → accept
+ *                   an ARP reply to 0.0.0.0, or a neighbour advertisement to a group → drop
+ * </pre>
  */
 public final class ProbeReplyFilter {
     /** The chain that all ports share. */
@@ -34,22 +40,22 @@ public final class ProbeReplyFilter {
     private static final int PACKET_HOST = 0;
 
     private static final NftRule PORT_RULE = NftRule.builder()
-            .equal(PacketField.PACKET_TYPE, FieldValue.u8(PACKET_HOST), true)
+            .is(PacketField.PACKET_TYPE, FieldValue.u8(PACKET_HOST))
             .goTo(LOCAL);
 
     /** An ARP reply to the address 0.0.0.0. */
     private static final NftRule ARP_REPLY = NftRule.builder()
-            .equal(PacketField.ETHER_TYPE, FieldValue.be16(EtherTypes.ARP), true)
-            .equal(PacketField.network(6, 2), FieldValue.be16(2), true)
-            .equal(PacketField.network(24, 4), FieldValue.u32(0), true)
+            .is(PacketField.ETHER_TYPE, FieldValue.be16(EtherTypes.ARP))
+            .is(PacketField.network(6, 2), FieldValue.be16(2))
+            .is(PacketField.network(24, 4), FieldValue.u32(0))
             .drop();
 
     /** A neighbour advertisement (next header 58, type 136) to a multicast address. */
     private static final NftRule ADVERTISEMENT = NftRule.builder()
-            .equal(PacketField.ETHER_TYPE, FieldValue.be16(EtherTypes.IPV6), true)
-            .equal(PacketField.network(6, 1), FieldValue.u8(58), true)
-            .equal(PacketField.network(24, 1), FieldValue.u8(0xff), true)
-            .equal(PacketField.network(40, 1), FieldValue.u8(136), true)
+            .is(PacketField.ETHER_TYPE, FieldValue.be16(EtherTypes.IPV6))
+            .is(PacketField.network(6, 1), FieldValue.u8(58))
+            .is(PacketField.network(24, 1), FieldValue.u8(0xff))
+            .is(PacketField.network(40, 1), FieldValue.u8(136))
             .drop();
 
     /** The index is part of the name, because only some kernels apply a chain to a later device of the same name. */
@@ -79,7 +85,7 @@ public final class ProbeReplyFilter {
      */
     public static PortFilter open(NetlinkKernel kernel, MacAddress bridge) {
         NftRule fromHost = NftRule.builder()
-                .equal(PacketField.SOURCE_MAC, FieldValue.mac(bridge), true)
+                .is(PacketField.SOURCE_MAC, FieldValue.mac(bridge))
                 .accept();
         List<NftRule> shared = List.of(fromHost, ARP_REPLY, ADVERTISEMENT);
         return new PortFilter(new ManagedTable(kernel, AgentTable.PROBES, NftFamily.NETDEV), attached -> {

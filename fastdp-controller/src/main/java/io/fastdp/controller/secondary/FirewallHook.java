@@ -54,8 +54,8 @@ public enum FirewallHook {
 
     private NftRule count(String bridge, String counter) {
         return NftRule.builder()
-                .incoming(bridge, true)
-                .equal(PacketField.IP_VERSION, PacketField.valueOf(version), true)
+                .incomingIs(bridge)
+                .is(PacketField.IP_VERSION, PacketField.valueOf(version))
                 .count(counter)
                 .goOn();
     }

@@ -26,6 +26,17 @@ import java.util.Map;
  * The nftables tables that keep a secondary network's packets out of the host's IP stack, its connection tracking and
  * its NAT rules. They stay when the agent exits. Broadcasts and multicasts still reach the bridge device, and so the
  * agent's packet sockets, before they are dropped. Confined to one thread; blocks on the kernel.
+ *
+ * <p>The last chain is in the family {@code bridge}, and the others are in {@code inet}:
+ *
+ * <pre>
+ * chain prerouting        from the bridge → count, do not track, mark and accept; from one of its ports → drop
+ * chain after-prerouting  from the bridge → count, and clear the mark
+ * chain input             from the bridge → drop
+ * chain forward           between the bridge and another device → drop; from the bridge → count
+ * chain after-forward     from the bridge → count
+ * chain input             from a port, to this host or to 01:80:c2:00:00:0x → drop
+ * </pre>
  */
 public final class IsolationTables implements Closeable {
 
@@ -72,10 +83,10 @@ public final class IsolationTables implements Closeable {
         table.chain(
                 HookPriority.SECONDARY_FIRST.chain(NftHook.FORWARD),
                 List.of(
-                        from(bridge).outgoing(bridge, false).drop(),
+                        from(bridge).outgoingIsNot(bridge).drop(),
                         NftRule.builder()
-                                .outgoing(bridge, true)
-                                .incoming(bridge, false)
+                                .outgoingIs(bridge)
+                                .incomingIsNot(bridge)
                                 .drop(),
                         FirewallHook.FORWARD4.countEntered(bridge),
                         FirewallHook.FORWARD6.countEntered(bridge)));
@@ -94,22 +105,22 @@ public final class IsolationTables implements Closeable {
     private static TableContent frames() {
         // Routing could answer these with ICMP errors before the forward chain sees them.
         NftRule toHost = fromOwnLink()
-                .equal(PacketField.PACKET_TYPE, FieldValue.u8(PACKET_HOST), true)
+                .is(PacketField.PACKET_TYPE, FieldValue.u8(PACKET_HOST))
                 .drop();
         NftRule reserved = fromOwnLink()
-                .between(PacketField.link(0, MacAddress.BYTES), FIRST_RESERVED, LAST_RESERVED, true)
+                .isBetween(PacketField.link(0, MacAddress.BYTES), FIRST_RESERVED, LAST_RESERVED)
                 .drop();
         return new TableContent().chain(HookPriority.SECONDARY_FRAMES.chain(NftHook.INPUT), List.of(toHost, reserved));
     }
 
     private static NftRule.Builder from(String bridge) {
-        return NftRule.builder().incoming(bridge, true);
+        return NftRule.builder().incomingIs(bridge);
     }
 
     /** A value without the terminating NUL matches all names that begin with it. */
     private static NftRule.Builder fromOwnLink() {
         FieldValue prefix = FieldValue.of(DeviceNames.PREFIX.getBytes(StandardCharsets.US_ASCII));
-        return NftRule.builder().equal(PacketField.INCOMING_NAME, prefix, true);
+        return NftRule.builder().is(PacketField.INCOMING_NAME, prefix);
     }
 
     /** Writes the tables unless they are as this object last wrote them. Returns whether it wrote them. */

@@ -29,6 +29,16 @@ import java.util.Set;
 /**
  * The bridge's table for isolated networks. A frame's source MAC address names its network. The sender's node checks that
  * against the port by which it enters, and the receiver's node against the port by which it leaves. Stateless.
+ *
+ * <pre>
+ * chain prerouting   from another node → accept
+ *                    from a network's address and port, to that network or to a group → accept
+ *                    from or to an isolated address, or from a member's port → drop
+ * chain postrouting  to another node → accept; from a network's address to one of its ports → accept
+ *                    from an isolated address, or to a member's port → drop
+ * chain input        from an isolated address → goto to-host; from a member's port → drop
+ * chain to-host      unicast → drop; ARP, IGMP, MLD or neighbour discovery → accept; drop
+ * </pre>
  */
 final class SubnetRules {
     private static final NftSet MEMBERS = NftSet.of("members", FieldType.INTERFACE_INDEX);
@@ -44,6 +54,8 @@ final class SubnetRules {
     /** Selects the first octet of a MAC address, and the bits of the second that no prefix length has. */
     private static final long ANY_PREFIX_LENGTH = 0xffe0_0000_0000L;
 
+    private static final PacketField FIRST_OCTET = PacketField.link(0, 1);
+    private static final FieldValue GROUP_BIT = FieldValue.u8(1);
     private static final int ARP = 0x0806;
     private static final int IGMP = 2;
     private static final int ICMPV6 = 58;
@@ -60,21 +72,19 @@ final class SubnetRules {
         List<NftRule> leave = new ArrayList<>();
         // The node at the other end checks its own port. Members' frames are accepted first, which takes the fewest
         // steps.
-        enter.add(NftRule.builder()
-                .equal(PacketField.INCOMING_NAME, PEER_PORTS, true)
-                .accept());
-        leave.add(NftRule.builder()
-                .equal(PacketField.OUTGOING_NAME, PEER_PORTS, true)
-                .accept());
+        enter.add(NftRule.builder().is(PacketField.INCOMING_NAME, PEER_PORTS).accept());
+        leave.add(NftRule.builder().is(PacketField.OUTGOING_NAME, PEER_PORTS).accept());
         for (Cidr network : members.keySet()) {
             String ports = "ports-" + network.toString().replaceAll("[./]", "-");
             fill(table, NftSet.of(ports, FieldType.INTERFACE_INDEX), members.get(network));
             enter.add(within(from(network), DESTINATION_MAC, network)
-                    .in(ports, true, INCOMING_INDEX)
+                    .isIn(ports, INCOMING_INDEX)
                     .accept());
-            enter.add(
-                    toGroup(from(network), true).in(ports, true, INCOMING_INDEX).accept());
-            leave.add(from(network).in(ports, true, OUTGOING_INDEX).accept());
+            enter.add(from(network)
+                    .hasAnyBit(FIRST_OCTET, GROUP_BIT)
+                    .isIn(ports, INCOMING_INDEX)
+                    .accept());
+            leave.add(from(network).isIn(ports, OUTGOING_INDEX).accept());
         }
         enter.add(isolated(SOURCE_MAC, range).drop());
         enter.add(onMemberPort(INCOMING_INDEX).drop());
@@ -95,17 +105,16 @@ final class SubnetRules {
     /** The agent must hear which groups a member joins, and which addresses it announces. */
     private static List<NftRule> toHost() {
         List<NftRule> rules = new ArrayList<>();
-        rules.add(toGroup(NftRule.builder(), false).drop());
+        rules.add(NftRule.builder().hasNoBit(FIRST_OCTET, GROUP_BIT).drop());
         rules.add(NftRule.builder()
-                .equal(PacketField.ETHER_TYPE, FieldValue.be16(ARP), true)
+                .is(PacketField.ETHER_TYPE, FieldValue.be16(ARP))
                 .accept());
-        rules.add(NftRule.builder()
-                .equal(PacketField.PROTOCOL, FieldValue.u8(IGMP), true)
-                .accept());
+        rules.add(
+                NftRule.builder().is(PacketField.PROTOCOL, FieldValue.u8(IGMP)).accept());
         for (int type : ANNOUNCEMENTS) {
             rules.add(NftRule.builder()
-                    .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), true)
-                    .equal(PacketField.transport(0, 1), FieldValue.u8(type), true)
+                    .is(PacketField.PROTOCOL, FieldValue.u8(ICMPV6))
+                    .is(PacketField.transport(0, 1), FieldValue.u8(type))
                     .accept());
         }
         rules.add(NftRule.builder().drop());
@@ -118,11 +127,7 @@ final class SubnetRules {
     }
 
     private static NftRule.Builder onMemberPort(PacketField port) {
-        return NftRule.builder().in(MEMBERS.name(), true, port);
-    }
-
-    private static NftRule.Builder toGroup(NftRule.Builder rule, boolean is) {
-        return rule.anyBit(PacketField.link(0, 1), FieldValue.u8(1), is);
+        return NftRule.builder().isIn(MEMBERS.name(), port);
     }
 
     private static NftRule.Builder from(Cidr network) {
@@ -131,7 +136,7 @@ final class SubnetRules {
 
     private static NftRule.Builder within(NftRule.Builder rule, PacketField field, Cidr network) {
         long first = IsolatedSubnets.memberMac(network).toLong();
-        return rule.between(field, mac(first), mac(first + network.size() - 1), true);
+        return rule.isBetween(field, mac(first), mac(first + network.size() - 1));
     }
 
     /** Matches the MAC addresses of all networks, also of those without a member on this node. */

@@ -21,6 +21,14 @@ import java.util.List;
 /**
  * The table {@code inet fastdp-ebpf}. It marks the bridged packets of established connections that the host's rules
  * have accepted, so that the programs learn from them. It also drops the notices of {@code resets.h}. Pure.
+ *
+ * <pre>
+ * chain forward           a notice → goto drop-notice
+ *                         bridged and established, without source NAT or a helper → goto mark-established
+ * chain mark-established  a reset → clear the connection's mark and accept; DNS → accept; TCP → mark the connection
+ *                         no destination NAT → mark as established; other TCP → mark as established and translated
+ * chain drop-notice       mark the connection; drop
+ * </pre>
  */
 final class MarkRules {
     static final int ESTABLISHED = AgentMark.CACHE_ESTABLISHED.bits();
@@ -44,32 +52,29 @@ final class MarkRules {
 
     static TableContent of(String bridge) {
         NftRule selects = NftRule.builder()
-                .incoming(bridge, true)
-                .outgoing(bridge, true)
-                .anyBit(CONNECTION_STATE, u32(STATE_ESTABLISHED), true)
-                .anyBit(CONNECTION_STATUS, u32(TrackedConnection.SOURCE_NAT | INSPECTED), false)
+                .incomingIs(bridge)
+                .outgoingIs(bridge)
+                .hasAnyBit(CONNECTION_STATE, u32(STATE_ESTABLISHED))
+                .hasNoBit(CONNECTION_STATUS, u32(TrackedConnection.SOURCE_NAT | INSPECTED))
                 .goTo(MARK);
         List<NftRule> marks = List.of(
-                tcp().anyBit(TCP_FLAGS, u8(RST), true)
-                        .markConnection(CONNECTION, false)
+                tcp().hasAnyBit(TCP_FLAGS, u8(RST))
+                        .clearConnectionMark(CONNECTION)
                         .accept(),
                 // Rules with domainNames must see every DNS answer.
-                NftRule.builder().equal(PacketField.SOURCE_PORT, DNS_PORT, true).accept(),
-                NftRule.builder()
-                        .equal(PacketField.DESTINATION_PORT, DNS_PORT, true)
-                        .accept(),
+                NftRule.builder().is(PacketField.SOURCE_PORT, DNS_PORT).accept(),
+                NftRule.builder().is(PacketField.DESTINATION_PORT, DNS_PORT).accept(),
                 // A DNS Service may lead to another port of its pods. UDP to a Service is never marked.
-                tcp().equal(PacketField.ORIGINAL_DESTINATION_PORT, DNS_PORT, true)
-                        .accept(),
-                tcp().markConnection(CONNECTION, true).goOn(),
+                tcp().is(PacketField.ORIGINAL_DESTINATION_PORT, DNS_PORT).accept(),
+                tcp().setConnectionMark(CONNECTION).goOn(),
                 NftRule.builder()
-                        .anyBit(CONNECTION_STATUS, u32(TrackedConnection.DESTINATION_NAT), false)
+                        .hasNoBit(CONNECTION_STATUS, u32(TrackedConnection.DESTINATION_NAT))
                         .markBits(ESTABLISHED | TRANSLATED, ESTABLISHED)
                         .accept(),
-                tcp().mark(ESTABLISHED | TRANSLATED, true).accept());
-        NftRule notices = tcp().equal(TCP_NUMBERS, NOTICE_NUMBERS, true).goTo(NOTICE);
+                tcp().setMark(ESTABLISHED | TRANSLATED).accept());
+        NftRule notices = tcp().is(TCP_NUMBERS, NOTICE_NUMBERS).goTo(NOTICE);
         // A reset clears the connection's mark, so that its entry expires. The notice of a stray reset restores it.
-        NftRule restores = NftRule.builder().markConnection(CONNECTION, true).goOn();
+        NftRule restores = NftRule.builder().setConnectionMark(CONNECTION).goOn();
         return new TableContent()
                 .chain(NftChain.of(NOTICE), List.of(restores, NftRule.builder().drop()))
                 .chain(NftChain.of(MARK), marks)
@@ -77,6 +82,6 @@ final class MarkRules {
     }
 
     private static NftRule.Builder tcp() {
-        return NftRule.builder().equal(PROTOCOL, u8(TCP), true);
+        return NftRule.builder().is(PROTOCOL, u8(TCP));
     }
 }

@@ -11,6 +11,7 @@ import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.topology.ConnectionSummary;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldType;
@@ -38,6 +39,11 @@ import org.slf4j.LoggerFactory;
  * <p>A reply may enter through any node. A node that does not have the pod sees only one direction, which conntrack would
  * call invalid and kube-proxy would drop, so it does not track these packets. Packets to other nodes stay masqueraded,
  * because their reverse path filters expect the range on the bridge. Thread-safe; blocks on the kernel.
+ *
+ * <pre>
+ * chain prerouting   from outside the cluster to a fixed address that is not local → do not track
+ * chain postrouting  from a fixed address, to neither the bridge nor a node → keep the source
+ * </pre>
  */
 public final class RoutedRange implements AttachedContainers.Listener, Closeable {
     private static final NftChain BEFORE_CONNTRACK = HookPriority.ROUTED_RANGE_TRANSIT.chain(NftHook.PREROUTING);
@@ -69,18 +75,18 @@ public final class RoutedRange implements AttachedContainers.Listener, Closeable
         this.fixed = fixed;
         this.local = addressesOf(containers);
         NftRule transit = NftRule.builder()
-                .destination(fixed.prefix(), true)
-                .source(range.prefix(), false)
-                .incoming(bridge, false)
-                .in(LOCAL.name(), false, PacketField.IPV4_DESTINATION)
-                .in(NODES.name(), false, PacketField.IPV4_SOURCE)
+                .destinationIn(fixed.prefix())
+                .sourceNotIn(range.prefix())
+                .incomingIsNot(bridge)
+                .isNotIn(LOCAL.name(), PacketField.IPV4_DESTINATION)
+                .isNotIn(NODES.name(), PacketField.IPV4_SOURCE)
                 .untracked()
                 .goOn();
         NftRule outbound = NftRule.builder()
-                .source(fixed.prefix(), true)
-                .outgoing(bridge, false)
-                .in(NODES.name(), false, PacketField.IPV4_DESTINATION)
-                .keepSource(false);
+                .sourceIn(fixed.prefix())
+                .outgoingIsNot(bridge)
+                .isNotIn(NODES.name(), PacketField.IPV4_DESTINATION)
+                .keepSource(IpVersion.IPV4);
         rules = new TableContent()
                 .chain(BEFORE_CONNTRACK, List.of(transit))
                 .natChain(BEFORE_MASQUERADING, List.of(outbound));

@@ -28,6 +28,17 @@ import java.util.stream.Stream;
  *
  * <p>IPv6 link-local addresses are a special case, because policies cannot attribute them to pods. The table therefore
  * keeps pods that a policy isolates from using them for connections.
+ *
+ * <p>While pods may send multicast, the chains are:
+ *
+ * <pre>
+ * chain sources        from another node, or port and source match → accept; a pod's port → goto from-pod
+ * chain from-pod       ARP from the pod's address or from none → accept
+ *                      from a link-local address → accept, or goto between-pods if limited; goto refuse-source
+ * chain unrouted       from or to a link-local address → goto between-pods
+ * chain between-pods   neighbour discovery or multicast → accept; from or to an isolated pod → drop
+ * chain refuse-source  log, count and drop
+ * </pre>
  */
 record AntiSpoofingTable(CompilerSettings settings) {
 
@@ -108,7 +119,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
     /** Every frame passes these rules. One from another node needs no set lookup, and nearly all others need one. */
     private List<Rule> arriving() {
         List<Rule> rules = new ArrayList<>(List.of(Rule.of(NftVerdict.ACCEPT, new Match.IncomingPrefix(AGENT_PORTS))));
-        Match isUnicast = new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, false);
+        Match isUnicast = Match.noBit(Field.FRAME_DESTINATION_BEGIN, GROUP);
         for (IpVersion family : IpVersion.values()) {
             Match hasOwnSource = Match.in(SOURCES + family.number(), Field.INCOMING_LINK, Field.source(family));
             rules.add(
@@ -127,7 +138,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
         if (!settings.allowMulticast()) {
             rules.add(Rule.of(
                     NftVerdict.DROP,
-                    new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, true),
+                    Match.anyBit(Field.FRAME_DESTINATION_BEGIN, GROUP),
                     Match.is(Field.PROTOCOL, IGMP),
                     Match.in(PODS, Field.INCOMING_LINK)));
         }
@@ -139,7 +150,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
         List<Rule> rules = new ArrayList<>(List.of(
                 Rule.of(NftVerdict.ACCEPT, arp, Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.ARP_SENDER)),
                 // ARP probes, which check whether an address is free.
-                Rule.of(NftVerdict.ACCEPT, arp, new Match.Bits(Field.ARP_SENDER, -1, false))));
+                Rule.of(NftVerdict.ACCEPT, arp, Match.noBit(Field.ARP_SENDER, -1))));
         if (!settings.allowMulticast()) {
             rules.addAll(FilterChains.neighbourDiscovery(NftVerdict.ACCEPT));
             // Pods may still receive multicast, so snooping must hear their reports. They reach only the host.
@@ -147,7 +158,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
                     NftVerdict.ACCEPT,
                     Match.is(Field.PROTOCOL, IGMP),
                     Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)));
-            rules.add(Rule.of(NftVerdict.DROP, new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, true)));
+            rules.add(Rule.of(NftVerdict.DROP, Match.anyBit(Field.FRAME_DESTINATION_BEGIN, GROUP)));
         }
         if (hasLimited) {
             // The forward hook does not see the frames for the node itself.

@@ -34,6 +34,16 @@ import java.util.Optional;
  * them apart, the chains set a DSCP bit, called the label, in the first packets of the host's own connections. The bit
  * is cleared in all other packets, so that a pod cannot impersonate its node.
  *
+ * <p>These are the {@linkplain #separate separate} chains for egress. Those for ingress lack the DNS rules and the label.
+ *
+ * <pre>
+ * chain egress            a DNS answer → jump dns-forwarded; not established, or SYN → goto egress-slow-path
+ * chain egress-slow-path  established → accept; jump egress-new; goto refuse-unknown-egress
+ * chain egress-ipvs       concerns no pod → accept; a DNS answer → jump dns-local; established → accept
+ *                         from this host to a pod → set the label; from this host → accept
+ *                         jump egress-new; goto refuse-unknown-egress
+ * </pre>
+ *
  * @param network names of the sets of the addresses of all pods, if they are known
  * @param pods a network that contains every IPv4 address in those sets and in the verdict maps, if they are known
  */
@@ -93,9 +103,7 @@ record BaseChains(Map<IpVersion, String> network, Optional<IpPrefix> pods, NameC
         if (checksEgress) {
             // The set spares packets to other hosts a route lookup.
             network.forEach((family, set) -> rules.add(Rule.of(
-                    new RuleAction.Label(Field.service(family), true),
-                    Match.in(set, Field.destination(family)),
-                    isOwn)));
+                    RuleAction.Label.setIn(Field.service(family)), Match.in(set, Field.destination(family)), isOwn)));
         }
         rules.add(Rule.of(NftVerdict.ACCEPT, isOwn));
         return rules;

@@ -28,6 +28,21 @@ import java.util.Set;
  *
  * <p>While the cluster has a ClusterNetworkPolicy, {@link TierChains} evaluates the connections of local pods instead of
  * the verdict maps, and also those to their own node.
+ *
+ * <p>Except for {@code egress-known}, the chains for egress have counterparts for ingress:
+ *
+ * <pre>
+ * chain egress-new             exempt → accept; a local pod → its verdict in egress-pods, or goto egress-tiers
+ *                              another address of this node's ranges → goto refuse-unknown-egress; accept
+ * chain egress-known           exempt or a local pod → return; in this node's ranges → goto refuse-unknown-egress
+ * chain egress-lookup          a local pod → its verdict in egress-pods
+ * chain refuse-egress          stray → drop or reset; hairpin → accept; log, count and drop
+ * chain refuse-unknown-egress  log, count and drop
+ * chain open                   invalid → goto refuse-stray; goto allowed
+ * chain allowed                TCP without SYN → goto reset-stray; accept
+ * chain refuse-stray           count and drop
+ * chain reset-stray            count, and answer with a TCP reset
+ * </pre>
  */
 record FilterChains(CompilerSettings settings) {
     static final int ICMPV6 = 58;
@@ -82,7 +97,7 @@ record FilterChains(CompilerSettings settings) {
             List<Rule> opened = dispatch(type, families, own, hasTiers);
             if (type == PolicyType.INGRESS) {
                 for (IpVersion family : IpVersion.values()) {
-                    opened.add(Rule.of(new RuleAction.Label(Field.service(family), false), labelled(family, true)));
+                    opened.add(Rule.of(RuleAction.Label.clearIn(Field.service(family)), labelled(family)));
                 }
             }
             opened.add(Rule.of(NftVerdict.ACCEPT));
@@ -141,24 +156,28 @@ record FilterChains(CompilerSettings settings) {
      * has the entry of an earlier connection between the same ports.
      */
     static List<Rule> established() {
-        Match established = new Match.Bits(Field.CONNECTION_STATE, Field.ESTABLISHED, true);
+        Match established = Match.anyBit(Field.CONNECTION_STATE, Field.ESTABLISHED);
         return List.of(
                 // This saves the match on TCP: the next rule accepts other protocols whatever that octet holds.
-                Rule.of(NftVerdict.ACCEPT, hasFlag(TCP_SYN, false), established),
+                Rule.of(NftVerdict.ACCEPT, lacksFlag(TCP_SYN), established),
                 Rule.of(NftVerdict.ACCEPT, new Match.IsNot(Field.PROTOCOL, TCP), established),
-                Rule.of(NftVerdict.ACCEPT, established, Match.is(Field.PROTOCOL, TCP), hasFlag(TCP_ACK, true)),
-                Rule.of(NftVerdict.ACCEPT, new Match.Bits(Field.CONNECTION_STATE, Field.RELATED, true)));
+                Rule.of(NftVerdict.ACCEPT, established, Match.is(Field.PROTOCOL, TCP), hasFlag(TCP_ACK)),
+                Rule.of(NftVerdict.ACCEPT, Match.anyBit(Field.CONNECTION_STATE, Field.RELATED)));
     }
 
     /** Rules that give a verdict to all packets that {@link #established} would not accept, and to a few that it would. */
     static List<Rule> unlessEstablished(NftVerdict verdict) {
         return List.of(
                 Rule.of(verdict, new Match.IsNot(Field.CONNECTION_STATE, Field.ESTABLISHED)),
-                Rule.of(verdict, hasFlag(TCP_SYN, true)));
+                Rule.of(verdict, hasFlag(TCP_SYN)));
     }
 
-    private static Match hasFlag(int flag, boolean is) {
-        return new Match.Bits(Field.TCP_FLAGS, flag, is);
+    private static Match hasFlag(int flag) {
+        return Match.anyBit(Field.TCP_FLAGS, flag);
+    }
+
+    private static Match lacksFlag(int flag) {
+        return Match.noBit(Field.TCP_FLAGS, flag);
     }
 
     private List<Rule> dispatch(
@@ -259,7 +278,7 @@ record FilterChains(CompilerSettings settings) {
 
     /** Also packets of healthy connections can be invalid, so these are never reset. */
     private static Rule invalid() {
-        return Rule.of(NftVerdict.goTo(STRAY), new Match.Bits(Field.CONNECTION_STATE, Field.INVALID, true));
+        return Rule.of(NftVerdict.goTo(STRAY), Match.anyBit(Field.CONNECTION_STATE, Field.INVALID));
     }
 
     private static Rule nonSyn(String chain) {
@@ -267,7 +286,7 @@ record FilterChains(CompilerSettings settings) {
     }
 
     private static Rule nonSyn(NftVerdict verdict) {
-        return Rule.of(verdict, Match.is(Field.PROTOCOL, TCP), hasFlag(TCP_SYN, false));
+        return Rule.of(verdict, Match.is(Field.PROTOCOL, TCP), lacksFlag(TCP_SYN));
     }
 
     /** Rules for packets that are not logged as a blocked connection. */
@@ -323,8 +342,14 @@ record FilterChains(CompilerSettings settings) {
         return Range.of(AddressParser.prefix(prefix).orElseThrow());
     }
 
-    /** Matches packets with the label, or without it. */
-    static Match labelled(IpVersion family, boolean is) {
-        return new Match.Bits(Field.service(family), RuleAction.Label.bit(Field.service(family)), is);
+    /**
+     * Matches a node's own packets.
+     */
+    static Match labelled(IpVersion family) {
+        return Match.anyBit(Field.service(family), RuleAction.Label.bit(Field.service(family)));
+    }
+
+    static Match unlabelled(IpVersion family) {
+        return Match.noBit(Field.service(family), RuleAction.Label.bit(Field.service(family)));
     }
 }

@@ -23,6 +23,13 @@ import java.util.stream.Stream;
  * Builds the chains that copy DNS responses to the agent, and that let a packet wait for the agent before it is refused
  * (ADR 68). Each pod has rules of its own, and with them its own rate limits. Immutable.
  *
+ * <pre>
+ * chain dns-local      from one of dns-caches on this host → goto dns-copy; goto dns-forwarded
+ * chain dns-forwarded  a reply from one of dns-servers → goto dns-copy
+ * chain dns-copy       neither UDP nor TCP, or UDP without answers → return; for each pod: to it → log
+ * chain hold           for each pod: from it → mark as held, and queue
+ * </pre>
+ *
  * @param pods the addresses of the local pods to which a rule with {@code domainNames} applies, in a fixed order
  */
 record NameChains(NameResolution resolution, Set<IpVersion> families, List<InetAddress> pods) {
@@ -68,7 +75,7 @@ record NameChains(NameResolution resolution, Set<IpVersion> families, List<InetA
     /** The rules for an egress packet that is about to be refused. It waits only once. */
     List<Rule> beforeRefusal() {
         return holds()
-                ? List.of(Rule.of(NftVerdict.jump(HOLD), new Match.Bits(Field.MARK, AgentMark.HELD.bits(), false)))
+                ? List.of(Rule.of(NftVerdict.jump(HOLD), Match.noBit(Field.MARK, AgentMark.HELD.bits())))
                 : List.of();
     }
 

@@ -112,7 +112,7 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
                     .filter(policy -> policy.rules(type).isPresent())
                     .toList();
             if (isolating.isEmpty()) {
-                return all.isEmpty() ? Side.of(false, NftVerdict.ACCEPT) : open(type, all, inputs);
+                return all.isEmpty() ? Side.of(/* isIsolated= */ false, NftVerdict.ACCEPT) : open(type, all, inputs);
             }
             List<PolicyChain> asked = isolating.stream()
                     .filter(policy -> !policy.rules(type).orElse(List.of()).isEmpty())
@@ -120,10 +120,10 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
                     .toList();
             if (asked.isEmpty()
                     || isolating.stream().anyMatch(each -> inputs.refused().contains(each.name()))) {
-                return Side.of(true, NftVerdict.goTo(FilterChains.refusal(type)));
+                return Side.of(/* isIsolated= */ true, NftVerdict.goTo(FilterChains.refusal(type)));
             }
             Chain joined = joined(type, asked);
-            return new Side(true, NftVerdict.goTo(joined.name()), Optional.of(joined), asked);
+            return new Side(/* isIsolated= */ true, NftVerdict.goTo(joined.name()), Optional.of(joined), asked);
         }
 
         /**
@@ -138,12 +138,12 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
                     .toList();
             if (answers.isEmpty()
                     || all.stream().anyMatch(each -> inputs.refused().contains(each.name()))) {
-                return Side.of(false, NftVerdict.goTo(FilterChains.OPEN));
+                return Side.of(/* isIsolated= */ false, NftVerdict.goTo(FilterChains.OPEN));
             }
             List<String> names =
                     answers.stream().map(each -> each.chain().name()).toList();
             Chain joined = Chain.of(type + "-beside-" + ContentHash.of(names), FilterChains.open(names));
-            return new Side(false, NftVerdict.goTo(joined.name()), Optional.of(joined), answers);
+            return new Side(/* isIsolated= */ false, NftVerdict.goTo(joined.name()), Optional.of(joined), answers);
         }
 
         /** A chain that jumps to the chain of each policy in turn. */

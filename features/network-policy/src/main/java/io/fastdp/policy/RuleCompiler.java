@@ -86,7 +86,7 @@ final class RuleCompiler {
         RuleAction action = TierMark.of(rule.action()).set(NftVerdict.RETURN);
         add(match, family -> clusterPeers(match.peers(), family, cluster), action);
         if (rule.deniesUnknownPeers()) {
-            List<Match> unknown = List.of(new Match.Bits(Field.MARK, TierMark.UNKNOWN_PEER, true));
+            List<Match> unknown = List.of(Match.anyBit(Field.MARK, TierMark.UNKNOWN_PEER));
             if (type == PolicyType.EGRESS && !names(match.ports()).isEmpty()) {
                 add(unknown, List.of(), action); // any port of an unknown pod may have that name
             } else {
@@ -175,10 +175,10 @@ final class RuleCompiler {
             any.add(List.of(Match.in(ranges("blocks" + family.number(), blocks, FieldType.address(family)), field)));
         }
         if (!listed.isEmpty()) {
-            any.add(nodes(listed, family, true));
+            any.add(nodes(listed, family, FilterChains.labelled(family)));
         }
         if (!excepted.isEmpty()) {
-            any.add(nodes(excepted, family, false));
+            any.add(nodes(excepted, family, FilterChains.unlabelled(family)));
         }
         return any;
     }
@@ -202,10 +202,10 @@ final class RuleCompiler {
                 .toList();
     }
 
-    /** @param own whether to match the nodes' own traffic, or the traffic that they forward */
-    private List<Match> nodes(List<Range> addresses, IpVersion family, boolean own) {
+    /** @param label selects the nodes' own traffic, or the traffic that they forward */
+    private List<Match> nodes(List<Range> addresses, IpVersion family, Match label) {
         return List.of(
-                FilterChains.labelled(family, own),
+                label,
                 Match.in(
                         ranges("nodes" + family.number(), addresses, FieldType.address(family)), Field.source(family)));
     }

@@ -27,6 +27,23 @@ import java.util.Set;
  * <p>Ordered rules make several lookups, and a commit between two of them can give a result that neither the old nor the
  * new policies have. So each packet is evaluated twice, and a third time if the results differ. A commit can disturb only
  * one of those evaluations.
+ *
+ * <p>These are the chains for egress. Ingress has the first seven too, without the jump to {@code hold}.
+ *
+ * <pre>
+ * chain egress-tiers            jump egress-vote; allowed → goto egress-allowed; goto egress-refused
+ * chain egress-vote             jump egress-evaluate; allowed → goto egress-confirm
+ *                               jump egress-evaluate; allowed → goto egress-evaluate
+ * chain egress-confirm          jump egress-evaluate; allowed → return; jump egress-evaluate
+ * chain egress-evaluate         clear the result; go to the chain in the map egress-evaluation4 or 6
+ * chain egress-allowed          clear the marks; in deny-subjects → goto open; stray → goto egress-lookup; accept
+ * chain egress-refused          not held yet → jump hold; denied → goto deny-egress; goto refuse-egress
+ * chain deny-egress             stray → drop or reset; log, count and drop
+ * chain egress-input            from node-subjects → goto egress-to-node
+ * chain egress-to-node          established or exempt → accept; jump egress-vote
+ *                               allowed → goto egress-to-node-allowed; jump egress-refused; drop
+ * chain egress-to-node-allowed  clear the marks; accept
+ * </pre>
  */
 record TierChains(FilterChains filter, Set<IpVersion> families) {
 

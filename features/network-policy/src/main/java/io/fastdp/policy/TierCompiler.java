@@ -42,6 +42,16 @@ import java.util.function.Supplier;
  * <p>A tier jumps to the chain of each policy whose set of local subjects has the pod, so the number of rules does not
  * depend on how policies overlap. These chains and sets are named after their content. One map element leads to them, and
  * replacing it switches all of them at once.
+ *
+ * <p>For each direction and IP version, with shortened names:
+ *
+ * <pre>
+ * chain evaluation       the local pod is unknown → refuse; the peer is unknown → mark that
+ *                        jump admin; passed → undecided; decided → return
+ *                        NetworkPolicy isolates the pod → goto the chain of those policies
+ *                        jump baseline; denied → return; mark as allowed
+ * chain admin, baseline  for each policy: a subject → jump to its chain; decided → return
+ * </pre>
  */
 final class TierCompiler {
     private static final PodSetDefinition ALL_PODS = new PodSetDefinition.Selected(List.of(PodSelector.ALL));

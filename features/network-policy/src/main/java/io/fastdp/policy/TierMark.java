@@ -21,7 +21,7 @@ enum TierMark {
     private static final int RESULT = AgentMark.TIER_RESULT.bits();
     static final int UNKNOWN_PEER = AgentMark.UNKNOWN_PEER.bits();
 
-    static final Match IS_DECIDED = new Match.Bits(Field.MARK, RESULT, true);
+    static final Match IS_DECIDED = Match.anyBit(Field.MARK, RESULT);
     static final RuleAction BEGIN = new RuleAction.Mark(RESULT | UNKNOWN_PEER, 0, NftVerdict.CONTINUE);
     static final RuleAction END =
             new RuleAction.Mark(RESULT | UNKNOWN_PEER | AgentMark.HELD.bits(), 0, NftVerdict.CONTINUE);

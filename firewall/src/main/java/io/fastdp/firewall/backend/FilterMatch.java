@@ -48,6 +48,14 @@ public sealed interface FilterMatch {
         return new Network(false, network, false);
     }
 
+    static FilterMatch inState(ConnectionState state) {
+        return new Conntrack(state, true);
+    }
+
+    static FilterMatch notInState(ConnectionState state) {
+        return new Conntrack(state, false);
+    }
+
     /** Matches the input or output device. */
     record Device(boolean incoming, String name, boolean is) implements FilterMatch {}
 

@@ -27,7 +27,16 @@ import io.fastdp.netlink.nft.TableName;
 import java.util.Collection;
 import java.util.List;
 
-/** Converts the agent's rules to the chains, sets and rules of its nftables table. Pure. */
+/**
+ * Converts the agent's rules to the chains, sets and rules of its nftables table. Pure.
+ *
+ * <pre>
+ * chain input         {@link HostRules#input}; the chain exists only if there are any
+ * chain forward       {@link HostRules#forward}
+ * chain WEAVE-EXPOSE  {@link HostRules#expose}
+ * chain postrouting   {@link HostRules#nat}
+ * </pre>
+ */
 final class NftablesEncoder {
     static final TableName TABLE = AgentTable.HOST_RULES.in(NftFamily.IP);
     static final NftSet OWNED =
@@ -105,8 +114,7 @@ final class NftablesEncoder {
             return rule.destinationIn(HostRules.OWNED);
         } else if (match instanceof FilterMatch.Bridged) {
             // After routing, only bridged packets and the host's own have no input device. This needs Linux 5.5.
-            return rule.equal(PacketField.INCOMING_INDEX, FieldValue.u32(0), true)
-                    .sourceIsNotLocal();
+            return rule.is(PacketField.INCOMING_INDEX, FieldValue.u32(0)).sourceIsNotLocal();
         }
         throw new IllegalArgumentException("unknown case: " + match);
     }

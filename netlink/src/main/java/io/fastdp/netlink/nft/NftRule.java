@@ -8,8 +8,6 @@ import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -68,18 +66,13 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         return new Builder();
     }
 
-    /** Builds a rule condition by condition; the verdict comes last. Not thread-safe. */
+    /**
+     * Builds a rule condition by condition; the verdict comes last. The methods with a boolean are for callers that compute
+     * the negation, and others use the named forms, such as {@link #is} and {@link #isNot}. Not thread-safe.
+     */
     public static final class Builder {
         private static final int IFNAMSIZ = 16; // linux/if.h
-        private static final int DESTINATION = 16; // RFC 791
-        private static final int ADDRESS = 4;
-        private static final int IP_CHECKSUM = 10;
-        private static final int DESTINATION6 = 24; // RFC 8200
-        private static final int ADDRESS6 = 16;
-        private static final int TCP_CHECKSUM = 16; // RFC 793
-        private static final int PORT = 2; // RFC 793, 768: of the destination, and how long
         private static final int RTN_LOCAL = 2; // linux/rtnetlink.h
-        private static final byte PACKET_HOST = 0; // linux/if_packet.h
         /** Bits of NF_CT_STATE_BIT, linux/netfilter/nf_conntrack_common.h. */
         private static final int INVALID = 1;
 
@@ -91,6 +84,84 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         private String comment = "";
 
         private Builder() {}
+
+        /** Matches packets in which a field has this value. */
+        public Builder is(PacketField field, FieldValue value) {
+            return equal(field, value, true);
+        }
+
+        public Builder isNot(PacketField field, FieldValue value) {
+            return equal(field, value, false);
+        }
+
+        /** Matches packets in which a big-endian field is within this inclusive range. */
+        public Builder isBetween(PacketField field, FieldValue first, FieldValue last) {
+            return between(field, first, last, true);
+        }
+
+        /** Matches packets whose concatenated fields are in a set of this table. */
+        public Builder isIn(String set, PacketField... fields) {
+            return in(set, true, fields);
+        }
+
+        public Builder isNotIn(String set, PacketField... fields) {
+            return in(set, false, fields);
+        }
+
+        public Builder hasAnyBit(PacketField field, FieldValue bits) {
+            return anyBit(field, bits, true);
+        }
+
+        public Builder hasNoBit(PacketField field, FieldValue bits) {
+            return anyBit(field, bits, false);
+        }
+
+        public Builder incomingIs(String device) {
+            return incoming(device, true);
+        }
+
+        public Builder incomingIsNot(String device) {
+            return incoming(device, false);
+        }
+
+        public Builder outgoingIs(String device) {
+            return outgoing(device, true);
+        }
+
+        public Builder outgoingIsNot(String device) {
+            return outgoing(device, false);
+        }
+
+        /** The packet must have the IP version of the network. */
+        public Builder sourceIn(IpPrefix network) {
+            return source(network, true);
+        }
+
+        public Builder sourceNotIn(IpPrefix network) {
+            return source(network, false);
+        }
+
+        /** The packet must have the IP version of the network. */
+        public Builder destinationIn(IpPrefix network) {
+            return destination(network, true);
+        }
+
+        public Builder destinationNotIn(IpPrefix network) {
+            return destination(network, false);
+        }
+
+        /** Sets bits of the packet's mark; the others stay. */
+        public Builder setMark(int bits) {
+            return mark(bits, true);
+        }
+
+        public Builder setConnectionMark(int bits) {
+            return markConnection(bits, true);
+        }
+
+        public Builder clearConnectionMark(int bits) {
+            return markConnection(bits, false);
+        }
 
         /** Matches packets that arrived on this device, or those that did not. */
         public Builder incoming(String device, boolean is) {
@@ -146,21 +217,12 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         }
 
         private Builder network(int offset, IpPrefix network, boolean is) {
-            byte[] value = network.network().getAddress();
-            byte[] mask = network.last().getAddress();
-            for (int i = 0; i < mask.length; i++) {
-                mask[i] = (byte) ~(mask[i] ^ value[i]);
-            }
-            return add(
-                    NftExpression.payload(Nft.NFT_PAYLOAD_NETWORK_HEADER, offset, value.length),
-                    NftExpression.and(mask),
-                    NftExpression.compare(is, value));
+            return add(NftSequences.inNetwork(offset, network, is));
         }
 
         /** The destination is in a set of this table. */
         public Builder destinationIn(String set) {
-            return add(
-                    NftExpression.payload(Nft.NFT_PAYLOAD_NETWORK_HEADER, DESTINATION, ADDRESS), NftExpression.in(set));
+            return add(NftSequences.destinationIn(set));
         }
 
         /**
@@ -169,16 +231,12 @@ public record NftRule(List<NftExpression> expressions, String comment) {
          * @param protocol the IANA protocol number: 6 = TCP, 17 = UDP
          */
         public Builder destinationPort(int protocol, int port) {
-            return add(
-                    NftExpression.meta(Nft.NFT_META_L4PROTO),
-                    NftExpression.compare(true, new byte[] {(byte) protocol}),
-                    NftExpression.payload(Nft.NFT_PAYLOAD_TRANSPORT_HEADER, PORT, PORT),
-                    NftExpression.compare(true, new byte[] {(byte) (port >>> 8), (byte) port}));
+            return add(NftSequences.destinationPort(protocol, port));
         }
 
         /** Matches packets whose source is not an address of this host. */
         public Builder sourceIsNotLocal() {
-            return add(NftExpression.sourceType(), NftExpression.compare(false, host(RTN_LOCAL)));
+            return add(NftExpression.sourceType(), NftExpression.compare(false, NftSequences.host(RTN_LOCAL)));
         }
 
         /** Matches packets of established or related connections, or all others. */
@@ -192,17 +250,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         }
 
         private Builder state(int bits, boolean is) {
-            return add(
-                    NftExpression.connectionState(),
-                    NftExpression.and(host(bits)),
-                    NftExpression.compare(!is, new byte[Integer.BYTES]));
-        }
-
-        private static byte[] host(int value) {
-            return ByteBuffer.allocate(Integer.BYTES)
-                    .order(ByteOrder.nativeOrder())
-                    .putInt(value)
-                    .array();
+            return add(NftSequences.inState(bits, is));
         }
 
         /** Matches packets that conntrack considers invalid, or all others. */
@@ -265,27 +313,17 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
         /** Replaces the bits of the packet's mark that the mask selects. */
         public Builder markBits(int mask, int value) {
-            return add(
-                    NftExpression.meta(Nft.NFT_META_MARK),
-                    NftExpression.andThenXor(host(~mask), host(value & mask)),
-                    NftExpression.setMeta(Nft.NFT_META_MARK));
+            return add(NftSequences.markPacket(mask, value));
         }
 
         /** Sets bits of the connection's mark, or clears them; the others stay. */
         public Builder markConnection(int bits, boolean set) {
-            return add(
-                    NftExpression.connection(Nft.NFT_CT_MARK, Nft.NFT_REG_1),
-                    NftExpression.andThenXor(host(~bits), host(set ? bits : 0)),
-                    NftExpression.setConnection(Nft.NFT_CT_MARK));
+            return add(NftSequences.markConnection(bits, set));
         }
 
         /** Readdresses a frame to this host. It is valid only in the prerouting hook of the family {@code bridge}. */
         public Builder toHost(MacAddress bridge) {
-            return add(
-                    NftExpression.constant(new byte[] {PACKET_HOST}),
-                    NftExpression.setMeta(Nft.NFT_META_PKTTYPE),
-                    NftExpression.constant(FieldValue.mac(bridge).octets()),
-                    NftExpression.write(Nft.NFT_PAYLOAD_LL_HEADER, 0, MacAddress.BYTES, 0, false));
+            return add(NftSequences.toHost(bridge));
         }
 
         /** Overwrites a header field. No checksum is corrected. */
@@ -326,22 +364,12 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
         /** Sets or clears bits of the IPv4 type of service; the other bits are unchanged. */
         public Builder serviceBits(int bits, boolean set) {
-            // The preceding octet is included, since the checksum is computed over 16-bit words.
-            return add(
-                    NftExpression.payload(Nft.NFT_PAYLOAD_NETWORK_HEADER, 0, 2),
-                    NftExpression.andThenXor(
-                            new byte[] {(byte) 0xff, (byte) ~bits}, new byte[] {0, (byte) (set ? bits : 0)}),
-                    NftExpression.write(Nft.NFT_PAYLOAD_NETWORK_HEADER, 0, 2, IP_CHECKSUM, false));
+            return add(NftSequences.serviceBits(bits, set));
         }
 
         /** Sets or clears bits of the IPv6 traffic class, which spans two octets. */
         public Builder trafficClassBits(int bits, boolean set) {
-            byte[] kept = {(byte) ~(bits >>> 4), (byte) ~(bits << 4)};
-            byte[] turned = set ? new byte[] {(byte) (bits >>> 4), (byte) (bits << 4)} : new byte[2];
-            return add(
-                    NftExpression.payload(Nft.NFT_PAYLOAD_NETWORK_HEADER, 0, 2),
-                    NftExpression.andThenXor(kept, turned),
-                    NftExpression.write(Nft.NFT_PAYLOAD_NETWORK_HEADER, 0, 2, 0, false));
+            return add(NftSequences.trafficClassBits(bits, set));
         }
 
         /** Counts the packet in the rule itself, where the program nft shows it. */
@@ -418,7 +446,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
         /** Sends the frame unchanged through a link; valid only in the family {@code netdev}. */
         public NftRule forwardTo(LinkIndex link) {
-            return add(NftExpression.constant(host(link.value()))).end(NftExpression.forward());
+            return add(NftExpression.constant(NftSequences.host(link.value()))).end(NftExpression.forward());
         }
 
         /** Masquerades the connection behind an address of this host; valid only in a chain of type nat. */
@@ -430,9 +458,12 @@ public record NftRule(List<NftExpression> expressions, String comment) {
          * Binds the connection to its own source address, so that no later NAT rule translates it. It is valid only in
          * a chain of type nat.
          */
+        public NftRule keepSource(IpVersion version) {
+            return load(PacketField.source(version)).end(NftExpression.nat(Nft.NFT_NAT_SNAT, NftFamily.of(version)));
+        }
+
         public NftRule keepSource(boolean ipv6) {
-            return load(ipv6 ? PacketField.IPV6_SOURCE : PacketField.IPV4_SOURCE)
-                    .end(NftExpression.nat(Nft.NFT_NAT_SNAT, ipv6 ? NftFamily.IP6 : NftFamily.IP));
+            return keepSource(IpVersion.of(ipv6));
         }
 
         /** Like {@link #keepSource}, for the destination's address and port. */
@@ -461,17 +492,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
          * to the family {@code inet}, and to packets of one IP version.
          */
         public NftRule resetTcp(boolean ipv4) {
-            // The kernel answers a frame of a bridge directly: it does not translate the source back.
-            return add(
-                            NftExpression.original(ipv4 ? Nft.NFT_CT_DST_IP : Nft.NFT_CT_DST_IP6),
-                            ipv4
-                                    ? NftExpression.write(
-                                            Nft.NFT_PAYLOAD_NETWORK_HEADER, DESTINATION, ADDRESS, IP_CHECKSUM, true)
-                                    : NftExpression.write(
-                                            Nft.NFT_PAYLOAD_NETWORK_HEADER, DESTINATION6, ADDRESS6, 0, true),
-                            NftExpression.original(Nft.NFT_CT_PROTO_DST),
-                            NftExpression.write(Nft.NFT_PAYLOAD_TRANSPORT_HEADER, PORT, PORT, TCP_CHECKSUM, false))
-                    .end(NftExpression.resetTcp());
+            return add(NftSequences.restoreDestination(ipv4)).end(NftExpression.resetTcp());
         }
 
         /** Ends the rule without a verdict, so that evaluation continues with the next rule. */

@@ -27,8 +27,8 @@ public final class ReflectionFilter implements Closeable {
 
     private static final NftRule RULE = NftRule.builder()
             // The lowest bit of the first octet is set for multicast and broadcast.
-            .anyBit(PacketField.link(0, 1), FieldValue.u8(1), true)
-            .in(PORTS.name(), true, PacketField.INCOMING_INDEX, PacketField.OUTGOING_INDEX)
+            .hasAnyBit(PacketField.link(0, 1), FieldValue.u8(1))
+            .isIn(PORTS.name(), PacketField.INCOMING_INDEX, PacketField.OUTGOING_INDEX)
             .drop();
 
     private static final TableChanges TABLE = new TableChanges(new TableName(NftFamily.BRIDGE, "fastdp-reflected"));

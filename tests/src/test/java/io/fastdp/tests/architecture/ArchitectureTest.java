@@ -130,6 +130,19 @@ class ArchitectureTest {
                 .check(PROGRAM);
     }
 
+    /** The two encoders pass on the negation of a rule that has been built already. */
+    @Test
+    void rulesAreBuiltWithoutBooleans() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*[.](NftRule[$]Builder|RuleEncoder|NftablesEncoder)")
+                .should()
+                .callMethodWhere(DescribedPredicate.describe(
+                        "a rule's builder is passed a boolean",
+                        call -> call.getTarget().getFullName().matches(".*[.]NftRule[$]Builder[.].*[(].*boolean.*")))
+                .check(PROGRAM);
+    }
+
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.fastdp.(**)").should().beFreeOfCycles().check(PROGRAM);

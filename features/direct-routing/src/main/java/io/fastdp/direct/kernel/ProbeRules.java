@@ -19,6 +19,14 @@ import java.util.List;
  * Builds the nftables rules for the agent's own frames, which enter the port of direct routing together with the peers'
  * packets. They are probes, and frames that renew the lease. Their source is a group address, which no peer can have. It
  * holds the index of the probe's card, or 0 for a renewal. Stateless.
+ *
+ * <p>With {@link ExitHook#EGRESS}, the rules for the cards are in the chain {@code out-PORT} instead. The second chain is in
+ * the family {@code bridge}.
+ *
+ * <pre>
+ * chain from-agent  a renewal → renew the lease; a card's probe → give it the card's address, and send it there; drop
+ * chain prerouting  a renewal from the port → renew the lease and drop
+ * </pre>
  */
 final class ProbeRules {
     private static final long GROUP = 0x0100_0000_0000L;
@@ -65,17 +73,16 @@ final class ProbeRules {
     /** Lets the renewals, which then go on to the bridge, also renew the lease of its table. */
     static void addToBridge(TableContent table, NodeSettings node) {
         NftRule renewal = NftRule.builder()
-                .equal(SOURCE_MAC, AGENT, true)
-                .equal(
+                .is(SOURCE_MAC, AGENT)
+                .is(
                         PacketField.INCOMING_INDEX,
-                        FieldValue.u32(node.port().index().value()),
-                        true)
+                        FieldValue.u32(node.port().index().value()))
                 .renew(Rules.LEASE.name(), PacketField.ETHER_TYPE)
                 .drop();
         table.chain(HookPriority.DIRECT_RENEWALS.chain(NftHook.PREROUTING), List.of(renewal));
     }
 
     private static NftRule.Builder from(LinkIndex card) {
-        return Rules.ethernet().equal(SOURCE_MAC, FieldValue.mac(source(card)), true);
+        return Rules.ethernet().is(SOURCE_MAC, FieldValue.mac(source(card)));
     }
 }

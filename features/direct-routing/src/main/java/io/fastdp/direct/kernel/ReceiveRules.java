@@ -29,6 +29,18 @@ import java.util.stream.Collectors;
  * Builds the nftables rules that take direct packets from the network cards before the host's IP stack sees them. A
  * card's chain sends the packets of accepted peers through a veth pair. The chain of the bridge's end restores the
  * containers' MAC addresses, and so checks that the peer has announced the source. Stateless.
+ *
+ * <p>For IPv4:
+ *
+ * <pre>
+ * chain in-CARD     an untagged packet between containers, for this host → goto from-card4
+ * chain from-card4  to the probe address → goto probes; from an accepted peer → send it to the port
+ *                   leased → count and drop
+ * chain probes      leased, from an agreed peer → accept that peer, and send the probe to the agent
+ *                   leased, or from an accepted peer → drop
+ * chain in-PORT     the agent's own frame → goto from-agent
+ *                   both addresses are known → restore the MAC addresses and accept; from a card → count and drop
+ * </pre>
  */
 final class ReceiveRules {
     /** The cards and MAC addresses of the peers that have lately sent a probe. It outlasts an agreement and the agent. */
@@ -90,9 +102,9 @@ final class ReceiveRules {
             IpVersion version = network.version();
             String chain = "from-card" + version.number();
             NftRule.Builder betweenContainers =
-                    Rules.of(version).destination(network.range(), true).source(network.range(), true);
+                    Rules.of(version).destinationIn(network.range()).sourceIn(network.range());
             onCard.add(Rules.untagged(betweenContainers, version)
-                    .equal(PacketField.PACKET_TYPE, TO_THIS_HOST, true)
+                    .is(PacketField.PACKET_TYPE, TO_THIS_HOST)
                     .goTo(chain));
             table.chain(NftChain.of(chain), fromCard(table, node, network, plan));
             onPort.addAll(restore(table, version, plan));
@@ -105,7 +117,7 @@ final class ReceiveRules {
     }
 
     private static NftRule.Builder from(NftSet peers) {
-        return Rules.ethernet().in(peers.name(), true, PacketField.INCOMING_INDEX, SOURCE_MAC);
+        return Rules.ethernet().isIn(peers.name(), PacketField.INCOMING_INDEX, SOURCE_MAC);
     }
 
     private static List<NftRule> fromCard(
@@ -120,7 +132,7 @@ final class ReceiveRules {
                                 NftElement.of(FieldValue.mac(peer)).toValue(FieldValue.mac(filler(peer, version)))));
         return List.of(
                 Rules.of(version)
-                        .equal(PacketField.destination(version), FieldValue.address(network.probeAddress()), true)
+                        .is(PacketField.destination(version), FieldValue.address(network.probeAddress()))
                         .goTo(PROBES),
                 from(ACCEPTED)
                         .writeFrom(DESTINATION_MAC, fillers.name(), SOURCE_MAC)
@@ -162,7 +174,7 @@ final class ReceiveRules {
                         .accept(),
                 // After a rollback, the probes of an earlier release pass this port too.
                 Rules.of(version)
-                        .equal(FILLER_PREFIX, FieldValue.of((byte) 2, (byte) 0, (byte) 0, (byte) 0), true)
+                        .is(FILLER_PREFIX, FieldValue.of((byte) 2, (byte) 0, (byte) 0, (byte) 0))
                         .count(REFUSED)
                         .drop());
     }

@@ -39,26 +39,26 @@ final class Rules {
 
     /** Matches packets of one IP version. */
     static NftRule.Builder of(IpVersion version) {
-        return NftRule.builder().equal(PacketField.ETHER_TYPE, FieldValue.be16(version.etherType()), true);
+        return NftRule.builder().is(PacketField.ETHER_TYPE, FieldValue.be16(version.etherType()));
     }
 
     /** Without this comparison, the nft program prints MAC addresses in a form that it cannot load again. */
     static NftRule.Builder ethernet() {
-        return NftRule.builder().equal(PacketField.INCOMING_TYPE, PacketField.ETHERNET, true);
+        return NftRule.builder().is(PacketField.INCOMING_TYPE, PacketField.ETHERNET);
     }
 
     /** Matches frames without a VLAN tag that hold a packet of one IP version. */
     static NftRule.Builder untagged(NftRule.Builder rule, IpVersion version) {
-        return rule.equal(OUTER_TYPE, FieldValue.be16(version.etherType()), true);
+        return rule.is(OUTER_TYPE, FieldValue.be16(version.etherType()));
     }
 
     /** Unlike {@link #leased}, this allows matches on the IP header, which nft 1.1 cannot load after a lookup of {@code meta protocol}. */
     static NftRule.Builder untaggedAndLeased(NftRule.Builder rule, IpVersion version) {
-        return untagged(rule.in(LEASE.name(), true, OUTER_TYPE), version);
+        return untagged(rule.isIn(LEASE.name(), OUTER_TYPE), version);
     }
 
     static NftRule.Builder leased(NftRule.Builder rule) {
-        return rule.in(LEASE.name(), true, PacketField.ETHER_TYPE);
+        return rule.isIn(LEASE.name(), PacketField.ETHER_TYPE);
     }
 
     /** A set whose keys are a MAC address and an IP address. */

@@ -31,6 +31,14 @@ import java.util.Map;
 /**
  * Builds the nftables rules that take frames out of their way into the tunnel. Such a frame gets the MAC addresses of
  * the two nodes' cards, and leaves through this node's card. Stateless.
+ *
+ * <p>For IPv4. Depending on the {@link ExitHook}, the first chain may be {@code in-EXIT} or {@code postrouting}.
+ *
+ * <pre>
+ * chain out-EXIT  goto divert
+ * chain divert    leased, TTL below 255, from senders4 to receivers4 → address it to the peer, and goto leave4
+ * chain leave4    for each card: the peer is on its segment → count, give it the card's address, and send it; drop
+ * </pre>
  */
 final class SendRules {
     /**
@@ -115,8 +123,8 @@ final class SendRules {
                         (peer, address, container) ->
                                 Rules.pair(container, address).toValue(FieldValue.mac(peer))));
         return Rules.untaggedAndLeased(frame(hook), version)
-                .equal(PacketField.network(version.ttlOffset(), 1), ON_LINK_TTL, false)
-                .in(senders(version).name(), true, SOURCE_MAC, PacketField.source(version))
+                .isNot(PacketField.network(version.ttlOffset(), 1), ON_LINK_TTL)
+                .isIn(senders(version).name(), SOURCE_MAC, PacketField.source(version))
                 .writeFrom(
                         DESTINATION_MAC, receivers(version).name(), DESTINATION_MAC, PacketField.destination(version));
     }
@@ -143,7 +151,7 @@ final class SendRules {
             table.chain(
                     HookPriority.DIRECT_EXIT.chain(NftHook.POSTROUTING),
                     List.of(NftRule.builder()
-                            .in(EXITS.name(), true, PacketField.OUTGOING_INDEX)
+                            .isIn(EXITS.name(), PacketField.OUTGOING_INDEX)
                             .goTo(DIVERT)));
         } else {
             List<NftRule> rules = List.of(NftRule.builder().goTo(DIVERT));

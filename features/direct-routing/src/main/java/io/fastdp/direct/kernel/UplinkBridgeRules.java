@@ -26,6 +26,10 @@ import java.util.stream.Collectors;
  * conntrack before {@link ReceiveRules} can take them. Conntrack would reassemble fragments into frames that exceed the
  * containers' MTU, and would apply the card's NAT rules. These rules exempt direct packets from it. The veth pair to the
  * containers' bridge clears the exemption, so the packets are tracked there like tunnelled ones. Stateless.
+ *
+ * <pre>
+ * chain uplink  from one of uplink-peers to the card, between containers → do not track
+ * </pre>
  */
 final class UplinkBridgeRules {
 
@@ -45,10 +49,10 @@ final class UplinkBridgeRules {
         agreed.forEach(each -> peers.add(each.mac()));
         List<NftRule> rules = node.networks().stream()
                 .map(network -> Rules.of(network.version())
-                        .in(PORTS.name(), true, PacketField.INCOMING_INDEX, DESTINATION_MAC)
-                        .destination(network.range(), true)
-                        .source(network.range(), true)
-                        .in(PEERS.name(), true, SOURCE_MAC)
+                        .isIn(PORTS.name(), PacketField.INCOMING_INDEX, DESTINATION_MAC)
+                        .destinationIn(network.range())
+                        .sourceIn(network.range())
+                        .isIn(PEERS.name(), SOURCE_MAC)
                         .untracked()
                         .accept())
                 .toList();

@@ -42,6 +42,15 @@ import java.util.Set;
  *
  * <p>A neighbour is identified by the outer destination address and port together with the destination's short id in the
  * tunnel id. While a path or an id changes, the two disagree, and the packet is sent.
+ *
+ * <p>For an IPv4 underlay:
+ *
+ * <pre>
+ * chain output         VXLAN with a multicast or broadcast frame → goto group-address
+ * chain group-address  to a group that may be filtered → goto filterable; a renewal → renew the lease and drop
+ * chain filterable     not untagged IP → accept; on a path in paths4 → goto to-neighbour4
+ * chain to-neighbour4  leased, to a filtered neighbour that does not want the group → count and drop; count
+ * </pre>
  */
 final class FilterTable {
     static final TableName NAME = AgentTable.MULTICAST.in(NftFamily.INET);
@@ -138,9 +147,9 @@ final class FilterTable {
     /** Every packet of the host passes this rule. The first comparison ends it for all but VXLAN, the second for unicast. */
     private static List<NftRule> outputRules() {
         return List.of(NftRule.builder()
-                .equal(VXLAN_FLAGS, VALID_VNI, true)
-                .anyBit(FIRST_OCTET, FieldValue.u8(1), true)
-                .equal(PROTOCOL, UDP, true)
+                .is(VXLAN_FLAGS, VALID_VNI)
+                .hasAnyBit(FIRST_OCTET, FieldValue.u8(1))
+                .is(PROTOCOL, UDP)
                 .comment("VXLAN with a multicast or broadcast frame")
                 .goTo(GROUP.name()));
     }
@@ -151,21 +160,20 @@ final class FilterTable {
                 range("01:00:5e:00:01:00", "01:00:5e:7f:ff:ff", "IPv4 groups"),
                 range("33:33:00:00:01:00", "33:33:fe:ff:ff:ff", "IPv6 groups"),
                 NftRule.builder()
-                        .equal(SECRET, token, true)
-                        .in(LEASE.name(), true, PROTOCOL)
+                        .is(SECRET, token)
+                        .isIn(LEASE.name(), PROTOCOL)
                         .renew(LEASE.name(), PROTOCOL)
                         .comment("the agent renews the lease, unless it has expired")
                         .goOn(),
-                NftRule.builder().equal(SECRET, token, true).drop());
+                NftRule.builder().is(SECRET, token).drop());
     }
 
     private static NftRule range(String first, String last, String comment) {
         return NftRule.builder()
-                .between(
+                .isBetween(
                         DESTINATION_MAC,
                         FieldValue.mac(MacAddress.parse(first)),
-                        FieldValue.mac(MacAddress.parse(last)),
-                        true)
+                        FieldValue.mac(MacAddress.parse(last)))
                 .comment(comment)
                 .goTo(FILTERABLE.name());
     }
@@ -173,8 +181,8 @@ final class FilterTable {
     private static List<NftRule> filterableRules() {
         return List.of(
                 NftRule.builder()
-                        .equal(ETHER_TYPE, FieldValue.be16(EtherTypes.IPV4), false)
-                        .equal(ETHER_TYPE, FieldValue.be16(EtherTypes.IPV6), false)
+                        .isNot(ETHER_TYPE, FieldValue.be16(EtherTypes.IPV4))
+                        .isNot(ETHER_TYPE, FieldValue.be16(EtherTypes.IPV6))
                         .comment("not untagged IP")
                         .accept(),
                 path(IPV4),
@@ -183,8 +191,8 @@ final class FilterTable {
 
     private static NftRule path(Underlay underlay) {
         return NftRule.builder()
-                .equal(PacketField.IP_VERSION, underlay.version(), true)
-                .in(underlay.paths().name(), true, underlay.destination(), DESTINATION_PORT, SHORT_ID)
+                .is(PacketField.IP_VERSION, underlay.version())
+                .isIn(underlay.paths().name(), underlay.destination(), DESTINATION_PORT, SHORT_ID)
                 .goTo(underlay.chain().name());
     }
 
@@ -196,10 +204,10 @@ final class FilterTable {
     private static List<NftRule> neighbourRules(Underlay underlay) {
         return List.of(
                 NftRule.builder()
-                        .in(FILTERED.name(), true, SHORT_ID)
-                        .in(WANTED.name(), false, SHORT_ID, DESTINATION_MAC)
-                        .in(FILTERED.name(), true, SHORT_ID)
-                        .in(LEASE.name(), true, PROTOCOL)
+                        .isIn(FILTERED.name(), SHORT_ID)
+                        .isNotIn(WANTED.name(), SHORT_ID, DESTINATION_MAC)
+                        .isIn(FILTERED.name(), SHORT_ID)
+                        .isIn(LEASE.name(), PROTOCOL)
                         .count(underlay.suppressed())
                         .comment("no subscriber on or behind the neighbour")
                         .drop(),

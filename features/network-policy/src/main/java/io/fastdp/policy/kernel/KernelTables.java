@@ -70,18 +70,19 @@ public final class KernelTables implements Closeable {
 
     private void probeResets() {
         // If this fails, a module may still be loaded later.
-        canReset = accepts(NftFamily.INET, new RuleEncoder(true), new RuleAction.Reset(Field.IPV4_DESTINATION));
+        canReset = accepts(
+                NftFamily.INET, new RuleEncoder(/* canReset= */ true), new RuleAction.Reset(Field.IPV4_DESTINATION));
     }
 
     /** Probes whether rules can send packets to a queue. It must have succeeded before such rules are written. */
     public boolean probeQueues() {
         RuleAction hold = new RuleAction.Hold();
-        if (accepts(NftFamily.INET, new RuleEncoder(canReset, false), hold)) {
+        if (accepts(NftFamily.INET, new RuleEncoder(canReset, /* queuesByTarget= */ false), hold)) {
             queuesByTarget = false;
             return true;
         }
         // Older kernels load the target's module only for a table of one IP version.
-        RuleEncoder byTarget = new RuleEncoder(canReset, true);
+        RuleEncoder byTarget = new RuleEncoder(canReset, /* queuesByTarget= */ true);
         queuesByTarget = accepts(NftFamily.IP, byTarget, hold) && accepts(NftFamily.INET, byTarget, hold);
         return queuesByTarget;
     }
@@ -298,7 +299,7 @@ public final class KernelTables implements Closeable {
             List<NftRule> found = rules.getOrDefault(chain.name(), List.of());
             Chain known = wanted.get(chain.name());
             boolean same = known != null && known.chain().equals(chain) && areSame(name, known.rules(), found);
-            foundChains.add(same ? known : new Chain(chain, List.of(FOREIGN), false));
+            foundChains.add(same ? known : new Chain(chain, List.of(FOREIGN), /* isStaged= */ false));
         }
         List<SetSpec> foundSets = new ArrayList<>();
         for (NftSet set : sets) {

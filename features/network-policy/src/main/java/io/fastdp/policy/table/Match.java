@@ -44,4 +44,12 @@ public sealed interface Match {
     static Match is(Field field, int number) {
         return new Between(field, number, number);
     }
+
+    static Match anyBit(Field field, int mask) {
+        return new Bits(field, mask, true);
+    }
+
+    static Match noBit(Field field, int mask) {
+        return new Bits(field, mask, false);
+    }
 }

@@ -38,6 +38,14 @@ public sealed interface RuleAction {
      */
     record Label(Field service, boolean set) implements RuleAction {
 
+        public static Label setIn(Field service) {
+            return new Label(service, true);
+        }
+
+        public static Label clearIn(Field service) {
+            return new Label(service, false);
+        }
+
         /** The label's mask within such a field. */
         public static int bit(Field service) {
             return service == Field.IPV6_SERVICE ? LABEL << 4 : LABEL;

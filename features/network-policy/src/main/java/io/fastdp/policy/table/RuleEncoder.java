@@ -68,7 +68,7 @@ public final class RuleEncoder {
         }
         if (action instanceof RuleAction.Hold) {
             return builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
-                    .mark(AgentMark.HELD.bits(), true)
+                    .setMark(AgentMark.HELD.bits())
                     .queue(PacketChannel.HELD_PACKETS.number(), queuesByTarget);
         }
         if (action instanceof RuleAction.Dispatch dispatch) {
@@ -124,19 +124,19 @@ public final class RuleEncoder {
             return;
         }
         if (family == NftFamily.BRIDGE) {
-            builder.equal(PacketField.ETHER_TYPE, FieldValue.be16(ipv4 ? EtherTypes.IPV4 : EtherTypes.IPV6), true);
+            builder.is(PacketField.ETHER_TYPE, FieldValue.be16(ipv4 ? EtherTypes.IPV4 : EtherTypes.IPV6));
         } else {
-            builder.equal(PacketField.IP_VERSION, ipv4 ? PacketField.IPV4 : PacketField.IPV6, true);
+            builder.is(PacketField.IP_VERSION, ipv4 ? PacketField.IPV4 : PacketField.IPV6);
         }
     }
 
     private static void add(Match match, NftRule.Builder builder) {
         if (match instanceof Match.In in) {
-            builder.in(in.set(), true, fields(in.key()));
+            builder.isIn(in.set(), fields(in.key()));
         } else if (match instanceof Match.NotIn notIn) {
-            builder.in(notIn.set(), false, notIn.field().field());
+            builder.isNotIn(notIn.set(), notIn.field().field());
         } else if (match instanceof Match.Address address) {
-            builder.equal(address.field().field(), FieldValue.address(address.address()), true);
+            builder.is(address.field().field(), FieldValue.address(address.address()));
         } else if (match instanceof Match.IncomingPrefix link) {
             builder.incomingWithPrefix(link.prefix());
         } else if (match instanceof Match.Masked masked) {
@@ -146,16 +146,16 @@ public final class RuleEncoder {
             Field field = between.field();
             FieldValue first = field.value(between.first());
             if (between.first() == between.last()) {
-                builder.equal(field.field(), first, true);
+                builder.is(field.field(), first);
             } else {
-                builder.between(field.field(), first, field.value(between.last()), true);
+                builder.isBetween(field.field(), first, field.value(between.last()));
             }
         } else if (match instanceof Match.IsNot other) {
-            builder.equal(other.field().field(), other.field().value(other.number()), false);
+            builder.isNot(other.field().field(), other.field().value(other.number()));
         } else if (match instanceof Match.Outside outside && outside.field() == Field.IPV4_SOURCE) {
-            builder.source(outside.network(), false);
+            builder.sourceNotIn(outside.network());
         } else if (match instanceof Match.Outside outside && outside.field() == Field.IPV4_DESTINATION) {
-            builder.destination(outside.network(), false);
+            builder.destinationNotIn(outside.network());
         } else if (match instanceof Match.Bits bits) {
             builder.anyBit(bits.field().field(), bits.field().value(bits.mask()), bits.any());
         } else {

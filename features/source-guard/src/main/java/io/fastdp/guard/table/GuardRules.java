@@ -28,6 +28,20 @@ import java.util.stream.Stream;
  *
  * <p>Only the ports in the set {@code ports} are checked. The kernel does not reuse an interface index, so a table that
  * an earlier release inherits does not affect the containers which that release attaches.
+ *
+ * <p>An address is foreign if it has an owner and the port may not use it. A refusal records, counts and drops. The table
+ * of the family {@code netdev} has a chain like {@code prerouting} for each port, in place of the first two.
+ *
+ * <pre>
+ * chain prerouting      not in ports → accept; IP except ICMP, from a permitted MAC address → accept; goto check
+ * chain input           from one of ports to 01:80:c2:00:xx:xx → goto check
+ * chain check           a reserved address without an owner → jump reserved-FIELD
+ *                       a foreign source MAC address, ARP sender or source of a redirect → refuse
+ *                       neighbour discovery → goto discovery; a second tag after VLAN 0 → drop
+ * chain discovery       a foreign source or advertised target → refuse; a redirect to a foreign target, or a fragment → drop
+ *                       a reserved address without an owner → jump reserved-FIELD
+ * chain reserved-FIELD  the port may claim the address → return; refuse
+ * </pre>
  */
 final class GuardRules {
     static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX);
@@ -177,15 +191,15 @@ final class GuardRules {
                     .exceptions()
                     .forEach((port, allowed) -> allowed.stream()
                             .filter(isOfKind)
-                            .forEach(each -> rules.add(within(
-                                            frames.get().equal(PORT, FieldValue.u32(port.value()), true), each, claimed)
-                                    .goBack())));
+                            .forEach(each ->
+                                    rules.add(within(frames.get().is(PORT, FieldValue.u32(port.value())), each, claimed)
+                                            .goBack())));
             rules.add(
                     frames.get().renew(refused(kind).name(), withPort(claimed)).goOn());
             rules.add(NftRule.builder().count(counter(type)).drop());
             content.chain(NftChain.of(RESERVED + name), rules);
             return within(frames.get(), range, claimed)
-                    .in(owned(kind).name(), false, claimed)
+                    .isNotIn(owned(kind).name(), claimed)
                     .jump(RESERVED + name);
         });
     }
@@ -196,46 +210,42 @@ final class GuardRules {
         byte[] last = range.upperEndpoint().octets();
         int skipped = claimed.length > 1 ? Long.BYTES : 0;
         if (skipped > 0) {
-            frames.equal(claimed[0], FieldValue.of(Arrays.copyOf(first, skipped)), true);
+            frames.is(claimed[0], FieldValue.of(Arrays.copyOf(first, skipped)));
         }
-        return frames.between(
+        return frames.isBetween(
                 claimed[claimed.length - 1],
                 FieldValue.of(Arrays.copyOfRange(first, skipped, first.length)),
-                FieldValue.of(Arrays.copyOfRange(last, skipped, last.length)),
-                true);
+                FieldValue.of(Arrays.copyOfRange(last, skipped, last.length)));
     }
 
     /** The last rule checks the index, because newer kernels apply the chain to a later device of the same name. */
     static List<NftRule> ingress(List<Address> macs) {
         List<NftRule> rules = new ArrayList<>();
         macs.forEach(mac -> rules.add(from(mac, EtherTypes.IPV4)
-                .equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), false)
+                .isNot(IPV4_PROTOCOL, FieldValue.u8(ICMP))
                 .accept()));
         macs.forEach(mac -> rules.add(from(mac, EtherTypes.IPV6)
-                .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), false)
+                .isNot(PacketField.PROTOCOL, FieldValue.u8(ICMPV6))
                 .accept()));
-        rules.add(NftRule.builder().in(PORTS.name(), true, PORT).goTo(CHECK));
+        rules.add(NftRule.builder().isIn(PORTS.name(), PORT).goTo(CHECK));
         return rules;
     }
 
     private static NftRule.Builder from(Address mac, int etherType) {
         return NftRule.builder()
-                .equal(
-                        SOURCE_MAC_AND_TYPE,
-                        FieldValue.adjacent(FieldValue.of(mac.octets()), FieldValue.be16(etherType)),
-                        true);
+                .is(SOURCE_MAC_AND_TYPE, FieldValue.adjacent(FieldValue.of(mac.octets()), FieldValue.be16(etherType)));
     }
 
     static List<NftRule> prerouting() {
         return List.of(
-                NftRule.builder().in(PORTS.name(), false, PORT).accept(),
+                NftRule.builder().isNotIn(PORTS.name(), PORT).accept(),
                 ofType(EtherTypes.IPV4)
-                        .equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), false)
-                        .in(permitted(Kind.MAC).name(), true, PORT, SOURCE_MAC)
+                        .isNot(IPV4_PROTOCOL, FieldValue.u8(ICMP))
+                        .isIn(permitted(Kind.MAC).name(), PORT, SOURCE_MAC)
                         .accept(),
                 ofType(EtherTypes.IPV6)
-                        .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), false)
-                        .in(permitted(Kind.MAC).name(), true, PORT, SOURCE_MAC)
+                        .isNot(PacketField.PROTOCOL, FieldValue.u8(ICMPV6))
+                        .isIn(permitted(Kind.MAC).name(), PORT, SOURCE_MAC)
                         .accept(),
                 NftRule.builder().goTo(CHECK));
     }
@@ -246,8 +256,8 @@ final class GuardRules {
      */
     static List<NftRule> input() {
         return List.of(NftRule.builder()
-                .equal(PacketField.link(0, 4), FieldValue.of((byte) 0x01, (byte) 0x80, (byte) 0xc2, (byte) 0), true)
-                .in(PORTS.name(), true, PORT)
+                .is(PacketField.link(0, 4), FieldValue.of((byte) 0x01, (byte) 0x80, (byte) 0xc2, (byte) 0))
+                .isIn(PORTS.name(), PORT)
                 .goTo(CHECK));
     }
 
@@ -256,13 +266,11 @@ final class GuardRules {
         rules.addAll(refuse(() -> ofType(EtherTypes.ARP), ClaimType.ARP, Kind.IPV4, ARP_SENDER_IP));
         rules.addAll(refuse(() -> ofType(EtherTypes.ARP), ClaimType.ARP, Kind.MAC, ARP_SENDER_MAC));
         rules.addAll(refuse(GuardRules::icmpRedirect, ClaimType.REDIRECT, Kind.IPV4, PacketField.IPV4_SOURCE));
-        rules.add(icmpv6().between(ICMP_TYPE, FieldValue.u8(ROUTER_SOLICITATION), FieldValue.u8(REDIRECT), true)
+        rules.add(icmpv6().isBetween(ICMP_TYPE, FieldValue.u8(ROUTER_SOLICITATION), FieldValue.u8(REDIRECT))
                 .goTo(DISCOVERY));
         // The rules see through one VLAN tag, but a receiver strips any number of tags with the VLAN id 0.
         for (int inner : List.of(VLAN, SERVICE_VLAN)) {
-            rules.add(ofType(inner)
-                    .anyBit(VLAN_TAG, FieldValue.be16(0x0fff), false)
-                    .drop());
+            rules.add(ofType(inner).hasNoBit(VLAN_TAG, FieldValue.be16(0x0fff)).drop());
         }
         return rules;
     }
@@ -275,7 +283,7 @@ final class GuardRules {
         rules.add(foreign(message(REDIRECT), Kind.IPV6, TARGET).drop());
         // A later fragment could hide the target. RFC 6980 forbids fragmented neighbour discovery.
         rules.add(ofType(EtherTypes.IPV6)
-                .anyBit(PacketField.IPV6_FRAGMENT, FieldValue.be16(1), true)
+                .hasAnyBit(PacketField.IPV6_FRAGMENT, FieldValue.be16(1))
                 .drop());
         return rules;
     }
@@ -291,7 +299,7 @@ final class GuardRules {
     }
 
     private static NftRule.Builder foreign(NftRule.Builder frames, Kind kind, PacketField... claimed) {
-        return frames.in(owned(kind).name(), true, claimed).in(permitted(kind).name(), false, withPort(claimed));
+        return frames.isIn(owned(kind).name(), claimed).isNotIn(permitted(kind).name(), withPort(claimed));
     }
 
     private static PacketField[] withPort(PacketField... fields) {
@@ -299,25 +307,25 @@ final class GuardRules {
     }
 
     private static NftRule.Builder message(int type) {
-        return NftRule.builder().equal(ICMP_TYPE, FieldValue.u8(type), true);
+        return NftRule.builder().is(ICMP_TYPE, FieldValue.u8(type));
     }
 
     private static NftRule.Builder icmpRedirect() {
         return ofType(EtherTypes.IPV4)
-                .equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), true)
-                .equal(ICMP_TYPE, FieldValue.u8(ICMP_REDIRECT), true);
+                .is(IPV4_PROTOCOL, FieldValue.u8(ICMP))
+                .is(ICMP_TYPE, FieldValue.u8(ICMP_REDIRECT));
     }
 
     private static NftRule.Builder icmpv6() {
-        return ofType(EtherTypes.IPV6).equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), true);
+        return ofType(EtherTypes.IPV6).is(PacketField.PROTOCOL, FieldValue.u8(ICMPV6));
     }
 
     /** Every port matches. In the family {@code netdev}, the program {@code nft} needs this to recognise a MAC address. */
     private static NftRule.Builder ethernet() {
-        return NftRule.builder().equal(PacketField.INCOMING_TYPE, PacketField.ETHERNET, true);
+        return NftRule.builder().is(PacketField.INCOMING_TYPE, PacketField.ETHERNET);
     }
 
     private static NftRule.Builder ofType(int etherType) {
-        return NftRule.builder().equal(PacketField.ETHER_TYPE, FieldValue.be16(etherType), true);
+        return NftRule.builder().is(PacketField.ETHER_TYPE, FieldValue.be16(etherType));
     }
 }
