@@ -250,8 +250,8 @@ final class ControlHandler {
         List<RequestedAddress> wanted = request.all("address").isEmpty()
                 ? List.of(new RequestedAddress.Given(Cidr.parse(request.required("cidr"))))
                 : wanted(request);
-        return new AttachRequest(
-                request.first("identifier").orElse(container), wanted, false, interfaceRequest(request, List.of()));
+        return AttachRequest.unrouted(
+                request.first("identifier").orElse(container), wanted, interfaceRequest(request, List.of()));
     }
 
     private static List<RequestedAddress> wanted(ApiRequest request) {

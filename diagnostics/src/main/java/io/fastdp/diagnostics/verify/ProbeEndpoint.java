@@ -104,8 +104,8 @@ final class ProbeEndpoint implements Closeable {
                     await(network.ports().bridgeAddresses()),
                     Optional.of(addresses.status().range()));
             List<RequestedAddress> given = List.of(new RequestedAddress.Given(address));
-            await(network.attach(new AttachRequest(
-                            IDENTIFIER, given, false, link(namespace, address, gateway, network.ipv6()), false))
+            await(network.attach(
+                            AttachRequest.asGiven(IDENTIFIER, given, link(namespace, address, gateway, network.ipv6())))
                     .result());
             enableLoopback(namespace);
             EchoSocket echo = namespace.call(() -> EchoSocket.open(run));

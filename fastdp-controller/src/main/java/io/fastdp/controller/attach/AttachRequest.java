@@ -20,12 +20,26 @@ public record AttachRequest(
         InterfaceRequest link,
         boolean derivesIpv6) {
 
-    /** With the IPv6 addresses of this network. */
-    public AttachRequest(String identifier, List<RequestedAddress> addresses, boolean routed, InterfaceRequest link) {
-        this(identifier, addresses, routed, link, true);
-    }
-
     public AttachRequest {
         addresses = List.copyOf(addresses);
+    }
+
+    /** For an interface whose routes name their gateways, if it has any. */
+    public static AttachRequest unrouted(String identifier, List<RequestedAddress> addresses, InterfaceRequest link) {
+        return new AttachRequest(identifier, addresses, /* routed= */ false, link, /* derivesIpv6= */ true);
+    }
+
+    /** For an interface whose gateway is the bridge. */
+    public static AttachRequest viaBridge(String identifier, List<RequestedAddress> addresses, InterfaceRequest link) {
+        return new AttachRequest(identifier, addresses, /* routed= */ true, link, /* derivesIpv6= */ true);
+    }
+
+    /** For an interface that gets exactly these IPv4 addresses, and the IPv6 addresses and routes of {@code link}. */
+    public static AttachRequest asGiven(String identifier, List<RequestedAddress> addresses, InterfaceRequest link) {
+        return new AttachRequest(identifier, addresses, /* routed= */ false, link, /* derivesIpv6= */ false);
+    }
+
+    public static AttachRequest withoutAddress(String identifier, InterfaceRequest link) {
+        return asGiven(identifier, List.of(), link);
     }
 }

@@ -185,7 +185,8 @@ class AttachmentServiceTest {
                         List.of(),
                         "ethwe",
                         Optional.of("c1"),
-                        InterfaceOptions.DEFAULT));
+                        InterfaceOptions.DEFAULT),
+                /* derivesIpv6= */ true);
     }
 
     private static Throwable failure(Transaction<?> attempt) {

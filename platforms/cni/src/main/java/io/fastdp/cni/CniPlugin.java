@@ -106,10 +106,10 @@ final class CniPlugin {
         Caller caller = process;
         try {
             CniRequest request = normalized(CniRequest.parse(message));
-            if (request.command().equals("VERSION")) {
+            if (request.is(CniCommand.VERSION)) {
                 return send(caller, versions());
             }
-            if (request.command().equals("ADD")) {
+            if (request.is(CniCommand.ADD)) {
                 caller = answer -> {
                     refusedPods.onAdd(request, answer);
                     process.respond(answer);
@@ -117,11 +117,11 @@ final class CniPlugin {
             }
             NetworkConfig config = config(request);
             version = config.version();
-            if (version.isBefore(CniVersion.since(request.command()))) {
+            if (version.isBefore(request.command().since())) {
                 throw new CniException(
                         Code.INCOMPATIBLE_VERSION,
                         "config version " + version + " does not allow " + request.command() + ", which requires "
-                                + CniVersion.since(request.command()));
+                                + request.command().since());
             }
             return handle(startNanos, request, config, caller);
         } catch (CniException e) {
@@ -161,7 +161,7 @@ final class CniPlugin {
         try {
             return NetworkConfig.parse(request.input(), request.isIpamOnly());
         } catch (CniException e) {
-            if (!request.command().equals("DEL")) {
+            if (!request.is(CniCommand.DEL)) {
                 throw e;
             }
             LOG.warn("CNI: continuing DEL despite an invalid network configuration: {}", e.text());
@@ -171,27 +171,27 @@ final class CniPlugin {
 
     private CompletionStage<Void> handle(long startNanos, CniRequest request, NetworkConfig config, Caller caller)
             throws CniException {
-        String command = request.command();
-        switch (command) {
-            case "ADD", "DEL", "CHECK" -> {
-                if (command.equals("ADD")) {
+        CniCommand command = request.command();
+        return switch (command) {
+            case ADD, DEL, CHECK -> {
+                if (command == CniCommand.ADD) {
                     deferredDeletes.discard(request);
                 }
                 ContainerOperation call = new ContainerOperation(attachments, identifiers, request, config);
                 Set<String> keys = new HashSet<>(Set.of("container " + request.container()));
                 Optional.ofNullable(request.variables().get("CNI_NETNS")).ifPresent(keys::add);
-                return serializer.submit(keys, () -> handle(startNanos, call, config.version(), command, caller));
+                yield serializer.submit(keys, () -> handle(startNanos, call, config.version(), command, caller));
             }
-            case "STATUS" -> {
+            case STATUS -> {
                 requireReady(config);
-                return send(caller, delegateToIpam(request, config));
+                yield send(caller, delegateToIpam(request, config));
             }
-            case "GC" -> {
+            case GC -> {
                 collectGarbage(config, request.isIpamOnly());
-                return send(caller, delegateToIpam(request, config));
+                yield send(caller, delegateToIpam(request, config));
             }
-            default -> throw new CniException(Code.INVALID_ENVIRONMENT, "unknown CNI_COMMAND: " + command);
-        }
+            case VERSION -> send(caller, versions());
+        };
     }
 
     /** Passes STATUS or GC on to the delegated IPAM plugin, if there is one, and reports its failure. */
@@ -204,8 +204,8 @@ final class CniPlugin {
 
     /** Handles an ADD, DEL or CHECK. The ADD of a killed caller may be handled after the DEL that followed it. */
     private CompletionStage<Void> handle(
-            long startNanos, ContainerOperation call, CniVersion version, String command, Caller caller) {
-        boolean isAdd = command.equals("ADD");
+            long startNanos, ContainerOperation call, CniVersion version, CniCommand command, Caller caller) {
+        boolean isAdd = command == CniCommand.ADD;
         return call.run(command)
                 .handleAsync(
                         (answer, failure) -> {

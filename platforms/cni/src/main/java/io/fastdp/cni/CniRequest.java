@@ -78,13 +78,25 @@ record CniRequest(Map<String, String> variables, String input) {
         }
     }
 
-    String command() throws CniException {
-        return required("CNI_COMMAND");
+    CniCommand command() throws CniException {
+        String text = required("CNI_COMMAND");
+        return CniCommand.named(text)
+                .orElseThrow(() -> new CniException(Code.INVALID_ENVIRONMENT, "unknown CNI_COMMAND: " + text));
+    }
+
+    /** Tolerates an unknown command, so that its error can be sent in the configuration's version. */
+    boolean is(CniCommand command) throws CniException {
+        return CniCommand.named(required("CNI_COMMAND")).equals(Optional.of(command));
+    }
+
+    /** The value of {@code CNI_IFNAME}, which may be invalid or empty. */
+    String uncheckedInterfaceName() {
+        return variables.getOrDefault("CNI_IFNAME", "");
     }
 
     /** Returns the IPAM identifier under which this interface's addresses are allocated. */
     String identifier() throws CniException {
-        boolean named = !variables.getOrDefault("CNI_IFNAME", "").isEmpty();
+        boolean named = !uncheckedInterfaceName().isEmpty();
         return identifier(container(), named ? interfaceName() : PRIMARY_INTERFACE);
     }
 
@@ -192,7 +204,7 @@ record CniRequest(Map<String, String> variables, String input) {
         Optional<String> result = Optional.ofNullable(variables.get("IPAM_RESULT"));
         String status = variables.getOrDefault("IPAM_STATUS", "0");
         if (result.isPresent() && !status.equals("0")) {
-            String what = command().equals("ADD") ? "IPAM plugin failed to allocate IP address" : "IPAM plugin failed";
+            String what = is(CniCommand.ADD) ? "IPAM plugin failed to allocate IP address" : "IPAM plugin failed";
             throw new CniException(Code.OTHER, what, "exit " + status + ": " + result.get());
         }
         return result;

@@ -33,15 +33,6 @@ public enum CniVersion {
         return V1_1_0;
     }
 
-    /** Returns the version that introduced a command. */
-    public static CniVersion since(String command) {
-        return switch (command) {
-            case "CHECK" -> V0_4_0;
-            case "GC", "STATUS" -> V1_1_0;
-            default -> V0_1_0;
-        };
-    }
-
     public boolean isBefore(CniVersion other) {
         return compareTo(other) < 0;
     }

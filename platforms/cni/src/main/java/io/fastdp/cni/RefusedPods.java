@@ -41,8 +41,7 @@ public final class RefusedPods {
 
     void onAdd(CniRequest request, CniResponse response) {
         request.pod().ifPresent(pod -> {
-            PodInterface key =
-                    new PodInterface(pod.toString(), request.variables().getOrDefault("CNI_IFNAME", ""));
+            PodInterface key = new PodInterface(pod.toString(), request.uncheckedInterfaceName());
             if (response.isSuccess()) {
                 failures.remove(key);
             } else if (!response.error().isEmpty()) {

@@ -278,7 +278,7 @@ final class ContainerLifecycle {
                     Optional.of(owner),
                     all.isEmpty() ? options : InterfaceOptions.WITHOUT_ROUTES);
             all.add(attachments
-                    .attach(new AttachRequest(owner, group, false, link))
+                    .attach(AttachRequest.unrouted(owner, group, link))
                     .result());
         }
         var result = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))

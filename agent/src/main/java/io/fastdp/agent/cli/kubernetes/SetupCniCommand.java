@@ -8,6 +8,7 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.cni.CniCommand;
 import io.fastdp.cni.CniVersion;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.host.CniNetworks;
@@ -86,7 +87,7 @@ public final class SetupCniCommand {
                 configurations,
                 isHairpin.get(),
                 // Old versions of that plugin fail CHECK for a pod without limits.
-                () -> version.map(it -> it.isBefore(CniVersion.since("CHECK"))).orElse(true)
+                () -> version.map(it -> it.isBefore(CniCommand.CHECK.since())).orElse(true)
                         && canLimitBandwidth(standard),
                 variable("CNI_CONF").filter("agent"::equals).isPresent());
         if (version.isPresent()) {
