@@ -32,6 +32,11 @@ public interface AgentExtension {
      */
     Closeable start(AgentControl agent, Consumer<String> fail);
 
+    /** What the agent must know to move addresses out of the Service ranges. */
+    default ServiceRangeReconciler.Cluster cluster() {
+        return ServiceRangeReconciler.Cluster.NONE;
+    }
+
     /** Reports the cluster's Service ranges, at once and after each change. Called before the first allocation. */
     default void reportServiceRanges(ServiceRangeReconciler to) {}
 

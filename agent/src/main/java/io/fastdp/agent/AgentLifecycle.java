@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ public final class AgentLifecycle {
     private final Runnable onReady;
     private final Closer parts = new Closer();
     private final CompletableFuture<Outcome> ending = new CompletableFuture<>();
+    private final AtomicReference<@Nullable RunningAgent> running = new AtomicReference<>();
     private final Succession succession;
     private volatile boolean isSignalled;
 
@@ -61,7 +64,12 @@ public final class AgentLifecycle {
         this.config = config;
         this.kernel = kernel;
         this.extension = extension;
-        this.succession = new Succession(config, kernel, extension, () -> ending.complete(Outcome.REQUESTED));
+        this.succession = new Succession(
+                config,
+                kernel,
+                extension,
+                () -> Optional.ofNullable(running.get()),
+                () -> ending.complete(Outcome.REQUESTED));
     }
 
     /**
@@ -121,29 +129,29 @@ public final class AgentLifecycle {
             LogOutput.standardError().fatal(end.failure());
         }
         parts.close();
-        if (!succession.hasAgent()) {
+        if (running.get() == null) {
             recorder.deleteIfCreated();
         }
         if (!Threads.removeShutdownHook(onSignal)) {
             return 0; // A signal has already started the hook, which ends the process.
         }
         // This object stays reachable during a restart, and must not keep the state of the stopped agent in memory.
-        succession.forgetAgent();
+        running.set(null);
         return end.next()
                 .map(peers -> new AgentLifecycle(config.withMorePeers(peers), kernel, extension, onReady).run())
                 .orElse(end.failure().isEmpty() ? 0 : 1);
     }
 
-    private ContainerServices start() throws IOException {
-        return AgentStartup.start(config, kernel, extension, succession, parts, this::end);
+    private RunningAgent start() throws IOException {
+        return AgentStartup.start(new AgentContext(config, kernel, extension, parts, this::end), succession, running);
     }
 
     private Outcome startAndAwait() {
         try {
             NetAdminCapability.require("set up the network's devices");
-            ContainerServices containers = start();
+            RunningAgent agent = start();
             CaptureOffloads.leaveToAgent();
-            containers.whenLoaded(onReady);
+            agent.whenLoaded(onReady);
             return HeapTrimmer.ofProcess().trimUntil(ending);
         } catch (IOException | RuntimeException e) {
             LOG.debug("Start failed", e);

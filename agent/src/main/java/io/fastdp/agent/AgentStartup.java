@@ -1,76 +1,71 @@
 package io.fastdp.agent;
 
-import io.fastdp.agent.feature.Feature;
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.components.Forwarding;
+import io.fastdp.agent.components.HostServices;
+import io.fastdp.agent.components.NodeDevices;
 import io.fastdp.agent.http.HttpApi;
-import io.fastdp.base.concurrent.Closer;
-import io.fastdp.cni.CniSocket;
-import io.fastdp.cni.RuntimeIdentifiers;
-import io.fastdp.cni.StaleAddressCleaner;
 import io.fastdp.controller.bridge.HostResourceNames;
-import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.MeshOptions;
+import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
-import io.fastdp.docker.DockerIntegration;
-import io.fastdp.firewall.HostRulesReconciler;
-import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Starts an agent and its interfaces in order: the HTTP API, the components of {@link AgentAssembly}, network policies,
- * diagnostics, the container runtimes' plugins, and the extension. They are closed in the reverse order.
+ * Starts an agent in stages. Each stage takes the results of the earlier ones and returns an immutable record, so a
+ * component never exists without its dependencies. Everything is closed in the reverse order.
  */
 final class AgentStartup {
     private AgentStartup() {}
 
-    /** @param parts closes what has been started, also after a failure */
-    static ContainerServices start(
-            LaunchConfig config,
-            NetlinkKernel kernel,
-            AgentExtension extension,
-            Succession succession,
-            Closer parts,
-            Consumer<AgentLifecycle.Outcome> onEnd)
+    /** @param published receives the agent when it is complete. Until then, the HTTP API answers that it is starting */
+    static RunningAgent start(
+            AgentContext agent, Succession succession, AtomicReference<@Nullable RunningAgent> published)
             throws IOException {
-        AgentFacade facade = new AgentFacade(HostResourceNames.of(config), extension, succession::handBack);
+        AgentFacade facade = new AgentFacade(
+                HostResourceNames.of(agent.config),
+                agent.extension,
+                succession::handBack,
+                () -> Optional.ofNullable(published.get()));
         DoctorRpcHandler findings = new DoctorRpcHandler(
-                DiagnosticsAssembly.doctor(config, kernel, extension, facade),
-                config.ipam().isolation().isOn());
-        HttpApi api = parts.add(HttpApi.open(config.listeners(), facade, findings::findings));
-        parts.add(succession::afterStop);
-        requireFreePort(config.mesh());
-        AgentAssembly.Started agent = new AgentAssembly(config, kernel, api, parts, onEnd).assemble();
-        ContainerServices containers = agent.backend().containers();
-        succession.setAgent(agent.backend().mesh(), agent.firewall());
-        extension.reportServiceRanges(agent.services());
-        extension.enforce(agent.policyHost()).ifPresent(policies -> {
-            facade.setPolicies(parts.add(policies));
-            containers.attachments().admitBy(policies::admit);
-        });
-        for (Feature.Instance<?> feature : agent.features().instances()) {
-            feature.onPlatformReady(agent.backend().rpc(), extension.podApi(), facade.policies());
-        }
-        facade.setRunning(agent.backend());
+                DiagnosticsAssembly.doctor(agent.config, agent.kernel, agent.extension, facade),
+                agent.config.ipam().isolation().isOn());
+        HttpApi api = agent.parts.add(HttpApi.open(agent.config.listeners(), facade, findings::findings));
+        agent.parts.add(succession::afterStop);
+        requireFreePort(agent.config.mesh());
+
+        AgentCore core = startCore(agent, api);
+        RunningAgent running = new InterfaceStage(agent, core).run(api);
+        published.set(running);
+
         api.startSampling();
-        DiagnosticsAssembly.registerRpcHandlers(config, kernel, extension, facade, findings, parts);
-        if (config.docker().isPresent()) {
-            Runnable onDockerStart = () -> agent.firewall().ifPresent(HostRulesReconciler::changed);
-            DockerIntegration docker = parts.add(DockerIntegration.start(
-                    config, containers.attachments(), containers.executor(), containers.names(), onDockerStart));
-            facade.setDocker(docker);
+        DiagnosticsAssembly.registerRpcHandlers(
+                agent.config, agent.kernel, agent.extension, facade, findings, agent.parts);
+        agent.parts.add(
+                agent.extension.start(facade, failure -> agent.onEnd.accept(AgentLifecycle.Outcome.failed(failure))));
+        return running;
+    }
+
+    private static AgentCore startCore(AgentContext agent, HttpApi api) throws IOException {
+        DeviceStage deviceStage = DeviceStage.inspect(agent);
+        try {
+            NodeDevices devices = deviceStage.run();
+            AdoptedState adopted = deviceStage.adopt(devices);
+            Forwarding forwarding = new ForwardingStage(agent, devices).run(adopted);
+            HostServices host = new HostStage(agent, devices, forwarding).run(adopted.attached(), api);
+            AgentCore core = new AgentCore(devices, forwarding, host);
+            new Activation(agent, core).run(adopted);
+            new Maintenance(agent, core).start();
+            return core;
+        } catch (IOException | RuntimeException e) {
+            deviceStage.rollBack(e);
+            throw e;
         }
-        if (config.listeners().cni().isPresent()) {
-            String dbPrefix = config.identity().dbPrefix();
-            RuntimeIdentifiers identifiers = new RuntimeIdentifiers(dbPrefix, facade.containers());
-            CniSocket socket = parts.add(CniSocket.open(
-                    config.listeners().cni().get(), containers.attachments(), identifiers, facade::recordCniAdd));
-            facade.setRefusedPods(socket.refusedPods());
-            parts.add(StaleAddressCleaner.start(containers.attachments(), identifiers, dbPrefix));
-        }
-        parts.add(extension.start(facade, failure -> onEnd.accept(AgentLifecycle.Outcome.failed(failure))));
-        return containers;
     }
 
     /** Fails early if the control port is taken, since the mesh binds it only after the devices have been created. */

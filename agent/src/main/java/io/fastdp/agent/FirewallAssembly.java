@@ -1,6 +1,7 @@
 package io.fastdp.agent;
 
 import com.google.common.base.Suppliers;
+import io.fastdp.agent.components.HostBridge;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;

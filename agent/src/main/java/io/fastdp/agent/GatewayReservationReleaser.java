@@ -1,6 +1,7 @@
 package io.fastdp.agent;
 
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcKind;
@@ -31,15 +32,11 @@ record GatewayReservationReleaser(PeerRpc rpc, AddressControl allocator) {
 
     record Request(String address) implements JsonRecord {}
 
-    /** Registers the handler for other nodes' requests, and enables this node to send its own. */
-    static void install(PeerRpc questions, AttachmentService attachments) {
-        attachments
-                .addresses()
-                .map(allocator -> new GatewayReservationReleaser(questions, allocator))
-                .ifPresent(release -> {
-                    questions.register(KIND, (requester, request) -> release.handle(request));
-                    attachments.releaseReservationsBy(release::request);
-                });
+    /** Registers the handler for other nodes' requests, and returns the hooks with which this node sends its own. */
+    static AttachmentHooks register(PeerRpc rpc, AddressControl allocator) {
+        var releaser = new GatewayReservationReleaser(rpc, allocator);
+        rpc.register(KIND, (requester, request) -> releaser.handle(request));
+        return AttachmentHooks.NONE.withReservations(releaser::request);
     }
 
     private CompletionStage<?> request(Inet4Address address) {

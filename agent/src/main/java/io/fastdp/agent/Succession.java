@@ -1,5 +1,6 @@
 package io.fastdp.agent;
 
+import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.LaunchConfig;
@@ -8,7 +9,6 @@ import io.fastdp.controller.device.CaptureOffloads;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.firewall.RulesRemoval;
 import io.fastdp.ipam.journal.WeaveNetExport;
-import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +33,11 @@ final class Succession {
     private final NetlinkKernel kernel;
     private final AgentExtension extension;
     private final Runnable stopAgent;
+    private final Supplier<Optional<RunningAgent>> running;
     private final CompletableFuture<String> handedBack = new CompletableFuture<>();
-    private volatile Optional<Agent> running = Optional.empty();
+
     private volatile Successor successor = Successor.NONE;
     private volatile List<String> removed = List.of();
-
-    private record Agent(Mesh mesh, Optional<HostRulesReconciler> firewall) {}
 
     /** The program that takes over this node after the process has exited. */
     private enum Successor {
@@ -51,24 +51,18 @@ final class Succession {
         WEAVE_NET_MANUAL
     }
 
-    Succession(LaunchConfig config, NetlinkKernel kernel, AgentExtension extension, Runnable stopAgent) {
+    /** @param running supplies nothing until the agent has started, before which there is nothing to prepare */
+    Succession(
+            LaunchConfig config,
+            NetlinkKernel kernel,
+            AgentExtension extension,
+            Supplier<Optional<RunningAgent>> running,
+            Runnable stopAgent) {
+        this.running = running;
         this.config = config;
         this.kernel = kernel;
         this.extension = extension;
         this.stopAgent = stopAgent;
-    }
-
-    /** Records that the agent has started. Until then there is nothing to prepare. */
-    void setAgent(Mesh mesh, Optional<HostRulesReconciler> firewall) {
-        running = Optional.of(new Agent(mesh, firewall));
-    }
-
-    boolean hasAgent() {
-        return running.isPresent();
-    }
-
-    void forgetAgent() {
-        running = Optional.empty();
     }
 
     boolean isHandBackRequested() {
@@ -100,13 +94,13 @@ final class Succession {
         if (successor == Successor.NONE) {
             successor = extension.beforeExit() ? Successor.WEAVE_NET : Successor.ANY;
         }
-        running.ifPresent(this::prepare);
+        running.get().map(RunningAgent::core).ifPresent(this::prepare);
     }
 
     /** Runs the shutdown steps that may take longer than the peers' heartbeat timeout, while the agent still runs. */
-    private void prepare(Agent agent) {
+    private void prepare(AgentCore agent) {
         if (successor == Successor.WEAVE_NET_MANUAL) {
-            agent.firewall().ifPresent(HostRulesReconciler::close);
+            agent.host().firewall().ifPresent(HostRulesReconciler::close);
             try {
                 removed = RulesRemoval.removeAll(kernel, config.datapath().bridge());
             } catch (IOException e) {
@@ -118,7 +112,7 @@ final class Succession {
 
     /** Prepares the host for the successor. Runs after all components except the HTTP API have stopped. */
     void afterStop() {
-        if (running.isEmpty() || successor == Successor.NONE) {
+        if (running.get().isEmpty() || successor == Successor.NONE) {
             return;
         }
         try {

@@ -1,5 +1,7 @@
 package io.fastdp.agent.feature;
 
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.status.Metrics;
 import io.fastdp.controller.config.LaunchConfig;
@@ -28,18 +30,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the {@link ConnectionCache} to the agent. */
-public final class CacheFeature implements Feature<CacheStatus> {
+final class CacheFeature implements Feature<CacheFeature.Settings, CacheStatus> {
     private static final Logger LOG = LoggerFactory.getLogger(CacheFeature.class);
 
+    record Settings(boolean isOn, boolean hasDirectRouting) {}
+
     @Override
-    public Declaration<CacheStatus> declaration() {
+    public Declaration<Settings, CacheStatus> declaration() {
         return new Declaration<>(
-                "eBPF", CacheStatus.class, List.of(LaunchFlag.EBPF), "the host does not track its connections");
+                "eBPF",
+                Settings.class,
+                CacheStatus.class,
+                List.of(LaunchFlag.EBPF),
+                "the host does not track its connections");
     }
 
     @Override
-    public Instance<CacheStatus> create(FeatureContext context) {
-        return new Running(context);
+    public Settings settings(FlagReader flags) {
+        return new Settings(flags.on(LaunchFlag.EBPF), flags.on(LaunchFlag.DIRECT_ROUTING));
+    }
+
+    @Override
+    public Instance<CacheStatus> create(Settings settings, FeatureContext context) {
+        return new Running(settings, context);
     }
 
     @Override
@@ -70,18 +83,16 @@ public final class CacheFeature implements Feature<CacheStatus> {
         return CacheRemoval.detach(kernel);
     }
 
-    public static final class Running implements Instance<CacheStatus> {
+    private static final class Running implements Instance<CacheStatus> {
+        private final Settings settings;
         private final FeatureContext context;
         private final ConnectionCache cache;
         private boolean wasUsed;
 
-        private Running(FeatureContext context) {
+        private Running(Settings settings, FeatureContext context) {
+            this.settings = settings;
             this.context = context;
-            this.cache = new ConnectionCache(context.kernel(), context.problems());
-        }
-
-        public ConnectionCache cache() {
-            return cache;
+            this.cache = context.cache();
         }
 
         @Override
@@ -96,8 +107,8 @@ public final class CacheFeature implements Feature<CacheStatus> {
         }
 
         @Override
-        public void prepare(FeatureContext.Node node) {
-            if (context.isOn(LaunchFlag.EBPF)) {
+        public void prepare(AgentCore node) {
+            if (settings.isOn()) {
                 cache.listed(node.attached().lastPublished());
                 node.attached().follow(cache);
                 node.programmer().onChange(cache::clear);
@@ -107,14 +118,14 @@ public final class CacheFeature implements Feature<CacheStatus> {
             }
         }
 
-        private ConnectionCache.Network network(LaunchConfig config, FeatureContext.Node node) {
-            boolean hasBridge = node.dataPath().devices().type() != BridgeType.FASTDP;
-            Optional<Cidr> directRange = config.ipam().range().filter(any -> context.isOn(LaunchFlag.DIRECT_ROUTING));
+        private ConnectionCache.Network network(LaunchConfig config, AgentCore node) {
+            boolean hasBridge = node.devices().bridge().type() != BridgeType.FASTDP;
+            Optional<Cidr> directRange = config.ipam().range().filter(any -> settings.hasDirectRouting());
             return new ConnectionCache.Network(
                     Optional.of(config.datapath().bridge()).filter(name -> hasBridge),
                     config.mesh().vxlanPort(),
                     directRange.map(range -> range.network().prefix()),
-                    () -> cleartextPeers(node.state().get()));
+                    () -> cleartextPeers(node.forwarding().loop().state()));
         }
 
         private Set<InetAddress> cleartextPeers(ForwardingState state) {
@@ -126,7 +137,7 @@ public final class CacheFeature implements Feature<CacheStatus> {
 
         @Override
         public Optional<CacheStatus> snapshot() {
-            return Optional.of(cache.status()).filter(any -> context.isOn(LaunchFlag.EBPF));
+            return Optional.of(cache.status()).filter(any -> settings.isOn());
         }
     }
 }

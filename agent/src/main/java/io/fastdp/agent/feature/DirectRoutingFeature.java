@@ -1,5 +1,7 @@
 package io.fastdp.agent.feature;
 
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.addressing.ProbeAddress;
 import io.fastdp.controller.config.LaunchConfig;
@@ -27,20 +29,28 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Connects {@link DirectRouting} to the agent. Without its flag, it retires what an earlier agent has left. */
-final class DirectRoutingFeature implements Feature<DirectRoutingStatus> {
+public final class DirectRoutingFeature implements Feature<DirectRoutingFeature.Settings, DirectRoutingStatus> {
+
+    public record Settings(boolean isOn) {}
 
     @Override
-    public Declaration<DirectRoutingStatus> declaration() {
+    public Declaration<Settings, DirectRoutingStatus> declaration() {
         return new Declaration<>(
                 "DirectRouting",
+                Settings.class,
                 DirectRoutingStatus.class,
                 List.of(LaunchFlag.DIRECT_ROUTING),
                 "the host does not route its packets");
     }
 
     @Override
-    public Instance<DirectRoutingStatus> create(FeatureContext context) {
-        return new Running(context);
+    public Settings settings(FlagReader flags) {
+        return new Settings(flags.on(LaunchFlag.DIRECT_ROUTING));
+    }
+
+    @Override
+    public Instance<DirectRoutingStatus> create(Settings settings, FeatureContext context) {
+        return new Running(settings, context);
     }
 
     @Override
@@ -60,26 +70,27 @@ final class DirectRoutingFeature implements Feature<DirectRoutingStatus> {
     }
 
     private static final class Running implements Instance<DirectRoutingStatus> {
+        private final Settings settings;
         private final FeatureContext context;
         private volatile Optional<Supplier<DirectRoutingStatus>> status = Optional.empty();
 
-        private Running(FeatureContext context) {
+        private Running(Settings settings, FeatureContext context) {
+            this.settings = settings;
             this.context = context;
         }
 
         @Override
-        public void prepare(FeatureContext.Node node) {
-            if (!context.isOn(LaunchFlag.DIRECT_ROUTING)) {
+        public void prepare(AgentCore node) {
+            if (!settings.isOn()) {
                 Runnable release = () -> probeAddress(node).ifPresent(ProbeAddress::release);
                 Retirement.start(context.kernel(), context.problems(), release).ifPresent(context.parts()::add);
             }
         }
 
         @Override
-        public void start(FeatureContext.Node node) {
-            if (context.isOn(LaunchFlag.DIRECT_ROUTING)) {
-                ConnectionCache cache =
-                        node.features().get(CacheFeature.Running.class).cache();
+        public void start(AgentCore node) {
+            if (settings.isOn()) {
+                ConnectionCache cache = context.cache();
                 Host host = new Host(context.config(), node, probeAddress(node), cache);
                 DirectRouting routing =
                         DirectRouting.start(context.config(), context.kernel(), node.mesh(), host, context.problems());
@@ -91,8 +102,10 @@ final class DirectRoutingFeature implements Feature<DirectRoutingStatus> {
             }
         }
 
-        private Optional<ProbeAddress> probeAddress(FeatureContext.Node node) {
-            return node.allocator().map(it -> new ProbeAddress(it, node.serviceRanges(), context.clock()));
+        private Optional<ProbeAddress> probeAddress(AgentCore node) {
+            return node.forwarding()
+                    .allocator()
+                    .map(it -> new ProbeAddress(it, node.devices().services()::ranges, context.clock()));
         }
 
         @Override
@@ -101,8 +114,7 @@ final class DirectRoutingFeature implements Feature<DirectRoutingStatus> {
         }
     }
 
-    private record Host(
-            LaunchConfig config, FeatureContext.Node node, Optional<ProbeAddress> probes, ConnectionCache cache)
+    private record Host(LaunchConfig config, AgentCore node, Optional<ProbeAddress> probes, ConnectionCache cache)
             implements DirectRoutingHost {
         @Override
         public void clearCache() {
@@ -116,7 +128,7 @@ final class DirectRoutingFeature implements Feature<DirectRoutingStatus> {
 
         @Override
         public ForwardingState state() {
-            return node.state().get();
+            return node.forwarding().loop().state();
         }
 
         @Override
@@ -126,13 +138,14 @@ final class DirectRoutingFeature implements Feature<DirectRoutingStatus> {
 
         @Override
         public Optional<TunnelReason> obstacle() {
-            if (node.dataPath().devices().type() == BridgeType.FASTDP) {
+            if (node.devices().bridge().type() == BridgeType.FASTDP) {
                 return Optional.of(TunnelReason.NO_LINUX_BRIDGE);
             }
             if (probes.isEmpty()) {
                 return Optional.of(TunnelReason.NO_ADDRESS_RANGE);
             }
-            return node.firewall()
+            return node.host()
+                            .firewall()
                             .map(HostRulesReconciler::hasPolicyController)
                             .orElse(config.datapath().hooks() == ExternalPolicyMode.ON)
                     ? Optional.of(TunnelReason.WEAVE_NPC)

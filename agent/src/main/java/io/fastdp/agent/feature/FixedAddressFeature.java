@@ -1,8 +1,13 @@
 package io.fastdp.agent.feature;
 
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.flag.FlagException;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.status.Metrics;
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.controller.attach.AttachmentHooks;
+import io.fastdp.controller.attach.FixedAddressSource;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.state.StateFile;
@@ -14,7 +19,8 @@ import io.fastdp.fixed.FixedStatus;
 import io.fastdp.fixed.PodPolicies;
 import io.fastdp.fixed.RoutedRange;
 import io.fastdp.fixed.gossip.Holder;
-import io.fastdp.kubernetes.api.ApiServerClient;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Span;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.model.NamespacedName;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -29,19 +35,55 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Connects {@link FixedAddresses} to the agent. */
-final class FixedAddressFeature implements Feature<FixedStatus> {
+public final class FixedAddressFeature implements Feature<FixedAddressFeature.Settings, FixedStatus> {
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
     private static final String ROUTED = "the unmasqueraded fixed range";
 
+    /** @param isRouted whether packets from the range leave the cluster unmasqueraded */
+    public record Settings(Optional<Cidr> range, boolean isRouted) {}
+
     @Override
-    public Declaration<FixedStatus> declaration() {
+    public Declaration<Settings, FixedStatus> declaration() {
         return new Declaration<>(
-                "FixedRange", FixedStatus.class, List.of(LaunchFlag.FIXED_RANGE, LaunchFlag.NO_MASQ_FIXED), "");
+                "FixedRange",
+                Settings.class,
+                FixedStatus.class,
+                List.of(LaunchFlag.FIXED_RANGE, LaunchFlag.NO_MASQ_FIXED),
+                "");
     }
 
     @Override
-    public Instance<FixedStatus> create(FeatureContext context) {
-        return new Running(context);
+    public Settings settings(FlagReader flags) throws FlagException {
+        return new Settings(fixedRange(flags), flags.on(LaunchFlag.NO_MASQ_FIXED));
+    }
+
+    private static Optional<Cidr> fixedRange(FlagReader flags) throws FlagException {
+        if (flags.nonBlank(LaunchFlag.FIXED_RANGE).isEmpty()) {
+            if (flags.on(LaunchFlag.NO_MASQ_FIXED)) {
+                throw FlagException.fatal("--no-masq-fixed (NO_MASQ_FIXED) needs --fixed-range (FIXED_RANGE)");
+            }
+            return Optional.empty();
+        }
+        Cidr fixed = flags.cidr(LaunchFlag.FIXED_RANGE);
+        if (!fixed.isNetwork()) {
+            throw FlagException.fatal("--fixed-range must be a network, such as " + fixed.network() + ", not " + fixed);
+        }
+        Cidr all = flags.subnet(LaunchFlag.IPALLOC_RANGE)
+                .orElseThrow(() -> FlagException.fatal("--fixed-range specified without --ipalloc-range."));
+        if (!Span.of(all).contains(Span.of(fixed))) {
+            throw FlagException.fatal("--fixed-range " + fixed + " must be a part of the address range " + all);
+        }
+        Cidr subnet = flags.subnet(LaunchFlag.IPALLOC_DEFAULT_SUBNET).orElse(all);
+        if (Span.of(fixed).contains(Span.of(subnet).intersect(Span.of(all)))) {
+            throw FlagException.fatal(
+                    "--fixed-range " + fixed + " leaves no address for other containers: choose a smaller one");
+        }
+        return Optional.of(fixed);
+    }
+
+    @Override
+    public Instance<FixedStatus> create(Settings settings, FeatureContext context) {
+        return new Running(settings, context);
     }
 
     @Override
@@ -66,22 +108,25 @@ final class FixedAddressFeature implements Feature<FixedStatus> {
     }
 
     private static final class Running implements Instance<FixedStatus> {
+        private final Settings settings;
         private final FeatureContext context;
         private volatile Optional<FixedAddresses> fixed = Optional.empty();
 
-        private Running(FeatureContext context) {
+        private Running(Settings settings, FeatureContext context) {
+            this.settings = settings;
             this.context = context;
         }
 
         @Override
-        public void prepare(FeatureContext.Node node) {
-            context.config().ipam().fixedRange().ifPresent(range -> {
+        public void prepare(AgentCore node) {
+            settings.range().ifPresent(range -> {
                 var parts = new FixedAddresses.Node(
                         node.mesh(),
-                        node.allocator().orElseThrow(),
-                        node.attachments(),
+                        node.forwarding().allocator().orElseThrow(),
+                        node.host().executor(),
+                        context.config().ipam().ipv6(),
                         node.attached(),
-                        node.serviceRanges(),
+                        node.devices().services()::ranges,
                         context.problems());
                 StateFile file = new StateFile(AgentFile.FIXED_ADDRESSES.path(
                         context.config().identity().dbPrefix()));
@@ -90,9 +135,9 @@ final class FixedAddressFeature implements Feature<FixedStatus> {
         }
 
         @Override
-        public void start(FeatureContext.Node node) {
+        public void start(AgentCore node) {
             LaunchConfig config = context.config();
-            if (fixed.isEmpty() || !context.isOn(LaunchFlag.NO_MASQ_FIXED)) {
+            if (fixed.isEmpty() || !settings.isRouted()) {
                 node.programmer().run(ROUTED, () -> AgentTable.ROUTED_RANGE.remove(context.kernel()));
                 return;
             }
@@ -100,8 +145,8 @@ final class FixedAddressFeature implements Feature<FixedStatus> {
                     .add(new RoutedRange(
                             context.kernel(),
                             config.datapath().bridge(),
-                            node.allocator().orElseThrow().status().range(),
-                            config.ipam().fixedRange().orElseThrow(),
+                            node.forwarding().allocator().orElseThrow().status().range(),
+                            settings.range().orElseThrow(),
                             node.attached().lastPublished()));
             node.attached().follow(routed);
             node.programmer()
@@ -113,16 +158,22 @@ final class FixedAddressFeature implements Feature<FixedStatus> {
         }
 
         @Override
-        public void onPlatformReady(PeerRpc rpc, Optional<ApiServerClient> api, Optional<PolicyControl> policies) {
-            fixed.ifPresent(it -> {
-                it.start(
-                        api,
-                        new StateFile(AgentFile.ALLOWED_ADDRESSES.path(
-                                context.config().identity().dbPrefix())),
-                        new Policies(policies),
-                        (peer, grant, timeout) -> FixedAddressRpc.send(rpc, peer, grant, timeout));
-                rpc.register(FixedAddressRpc.KIND, (requester, request) -> FixedAddressRpc.handle(it, request));
-            });
+        public AttachmentHooks attachmentHooks(FeatureContext.Platform platform, AttachmentHooks hooks) {
+            return fixed.flatMap(it -> serve(it, platform))
+                    .map(hooks::withFixedAddresses)
+                    .orElse(hooks);
+        }
+
+        private Optional<FixedAddressSource> serve(FixedAddresses addresses, FeatureContext.Platform platform) {
+            PeerRpc rpc = platform.rpc();
+            Optional<FixedAddressSource> source = addresses.start(
+                    platform.api(),
+                    new StateFile(AgentFile.ALLOWED_ADDRESSES.path(
+                            context.config().identity().dbPrefix())),
+                    new Policies(platform.policies()),
+                    (peer, grant, timeout) -> FixedAddressRpc.send(rpc, peer, grant, timeout));
+            rpc.register(FixedAddressRpc.KIND, (requester, request) -> FixedAddressRpc.handle(addresses, request));
+            return source;
         }
 
         @Override

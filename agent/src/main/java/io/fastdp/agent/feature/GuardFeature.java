@@ -1,9 +1,13 @@
 package io.fastdp.agent.feature;
 
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.components.Forwarding;
+import io.fastdp.agent.components.HostBridge;
+import io.fastdp.agent.components.PortHooks;
 import io.fastdp.agent.diagnostics.DockerRuntime;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.status.Metrics;
-import io.fastdp.controller.attach.AddressOwnership;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.NetworkRole;
@@ -15,7 +19,6 @@ import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.guard.GuardStatus;
 import io.fastdp.guard.SourceGuard;
 import io.fastdp.guard.table.ClaimType;
-import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -25,16 +28,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Connects the {@link SourceGuard} to the agent. A secondary network has none. */
-public final class GuardFeature implements Feature<GuardStatus> {
+final class GuardFeature implements Feature<GuardFeature.Settings, GuardStatus> {
+
+    record Settings(boolean isOn) {}
 
     @Override
-    public Declaration<GuardStatus> declaration() {
-        return new Declaration<>("SourceGuard", GuardStatus.class, List.of(LaunchFlag.SOURCE_GUARD), "");
+    public Declaration<Settings, GuardStatus> declaration() {
+        return new Declaration<>(
+                "SourceGuard", Settings.class, GuardStatus.class, List.of(LaunchFlag.SOURCE_GUARD), "");
     }
 
     @Override
-    public Instance<GuardStatus> create(FeatureContext context) {
-        return new Running(context);
+    public Settings settings(FlagReader flags) {
+        return new Settings(flags.on(LaunchFlag.SOURCE_GUARD));
+    }
+
+    @Override
+    public Instance<GuardStatus> create(Settings settings, FeatureContext context) {
+        return new Running(settings, context);
     }
 
     @Override
@@ -59,21 +70,31 @@ public final class GuardFeature implements Feature<GuardStatus> {
                         refused));
     }
 
-    public static final class Running implements Instance<GuardStatus> {
+    private static final class Running implements Instance<GuardStatus> {
+        private final Settings settings;
         private final FeatureContext context;
         private volatile Optional<SourceGuard> guard = Optional.empty();
 
-        private Running(FeatureContext context) {
+        private Running(Settings settings, FeatureContext context) {
+            this.settings = settings;
             this.context = context;
         }
 
         /** Loads the saved owners. The agent needs them to find its containers, before any other feature starts. */
-        public void open(PeerName self, BridgeState bridge) throws NetlinkException {
+        @Override
+        public PortHooks portHooks(BridgeState bridge, PortHooks hooks) throws NetlinkException {
             if (context.config().role() == NetworkRole.PRIMARY) {
                 var opened = new SourceGuard(
-                        context.config(), self, context.kernel(), bridge, context.problems(), this::dockerName);
+                        context.config(),
+                        settings.isOn(),
+                        context.self(),
+                        context.kernel(),
+                        bridge,
+                        context.problems(),
+                        this::dockerName);
                 guard = Optional.of(context.parts().add(opened));
             }
+            return guard.map(hooks::with).orElse(hooks);
         }
 
         private Optional<String> dockerName(Attachment container) {
@@ -85,19 +106,26 @@ public final class GuardFeature implements Feature<GuardStatus> {
                     .map(ContainerRuntime.Listed::name);
         }
 
-        public AddressOwnership ownership() {
-            return guard.isPresent() ? guard.get() : AddressOwnership.UNGUARDED;
-        }
-
-        /** Adopts the containers that the agent found at its start, and begins to guard them. */
-        public void adopt(SourceGuard.Agent agent, List<Attachment> found) throws NetlinkException {
+        @Override
+        public void beforeAdoption(Forwarding forwarding, HostBridge bridge, List<Attachment> found)
+                throws NetlinkException {
             if (guard.isPresent()) {
+                var agent = new SourceGuard.Agent(
+                        forwarding.mesh(),
+                        forwarding.loop()::state,
+                        forwarding.programmer(),
+                        bridge.attached(),
+                        bridge.gateway());
                 guard.get().start(agent, found);
-            } else {
-                agent.attached().adopt(found);
             }
         }
 
+        @Override
+        public void prepare(AgentCore node) {
+            guard.ifPresent(SourceGuard::startAudit);
+        }
+
+        @Override
         public void leave() {
             guard.ifPresent(SourceGuard::leave);
         }

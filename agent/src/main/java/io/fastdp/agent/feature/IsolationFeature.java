@@ -4,6 +4,10 @@ import com.google.common.base.CharMatcher;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.components.PortHooks;
+import io.fastdp.agent.flag.FlagException;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.status.Metrics;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -11,6 +15,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.NetworkAdmission;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.config.IsolatedSubnets;
+import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.subnets.SubnetFilter;
 import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -27,23 +32,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the {@link SubnetFilter} to the agent. */
-public final class IsolationFeature implements Feature<IsolationReport> {
+final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport> {
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SCAN_INTERVAL = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(IsolationFeature.class);
 
     @Override
-    public Declaration<IsolationReport> declaration() {
+    public Declaration<IsolatedSubnets, IsolationReport> declaration() {
         return new Declaration<>(
                 "Isolation",
+                IsolatedSubnets.class,
                 IsolationReport.class,
                 List.of(LaunchFlag.ISOLATE_SUBNETS),
                 "its guests choose their own MAC addresses");
     }
 
     @Override
-    public Instance<IsolationReport> create(FeatureContext context) {
-        return new Running(context);
+    public IsolatedSubnets settings(FlagReader flags) throws FlagException {
+        if (!flags.on(LaunchFlag.ISOLATE_SUBNETS)) {
+            return IsolatedSubnets.NONE;
+        }
+        Optional<Cidr> range = flags.subnet(LaunchFlag.IPALLOC_RANGE);
+        if (range.isEmpty() || flags.on(LaunchFlag.NO_BRIDGED_FASTDP)) {
+            throw FlagException.fatal(
+                    "--isolate-subnets needs --ipalloc-range, and cannot be used with --no-bridged-fastdp");
+        }
+        return new IsolatedSubnets(range, flags.subnet(LaunchFlag.IPALLOC_DEFAULT_SUBNET));
+    }
+
+    @Override
+    public Instance<IsolationReport> create(IsolatedSubnets settings, FeatureContext context) {
+        return new Running(settings, context);
     }
 
     @Override
@@ -62,25 +81,26 @@ public final class IsolationFeature implements Feature<IsolationReport> {
                 report.containersToRecreate().size()));
     }
 
-    public static final class Running implements Instance<IsolationReport> {
+    private static final class Running implements Instance<IsolationReport> {
         private final FeatureContext context;
         private final IsolatedSubnets subnets;
         private volatile Optional<Started> started = Optional.empty();
 
-        private record Started(SubnetFilter filter, FeatureContext.Node node) {}
+        private record Started(SubnetFilter filter, AgentCore node) {}
 
-        private Running(FeatureContext context) {
+        private Running(IsolatedSubnets subnets, FeatureContext context) {
             this.context = context;
-            this.subnets = context.config().ipam().isolation();
-        }
-
-        public NetworkAdmission admission() {
-            return new NetworkAdmission(
-                    subnets, () -> started.orElseThrow().filter().update());
+            this.subnets = subnets;
         }
 
         @Override
-        public void start(FeatureContext.Node node) throws IOException {
+        public PortHooks portHooks(BridgeState bridge, PortHooks hooks) {
+            return hooks.with(new NetworkAdmission(
+                    subnets, () -> started.orElseThrow().filter().update()));
+        }
+
+        @Override
+        public void start(AgentCore node) throws IOException {
             if (!subnets.isOn()) {
                 node.programmer()
                         .run(
@@ -91,13 +111,15 @@ public final class IsolationFeature implements Feature<IsolationReport> {
                                                 LOG.warn("The subnets are no longer isolated; removed the {}", table)));
                 return;
             }
-            if (node.dataPath().devices().routerPort().isEmpty()) {
+            if (node.devices().bridge().routerPort().isEmpty()) {
                 throw new IOException(
                         "--isolate-subnets needs a Linux bridge, but this node's is an openvswitch datapath: run 'fastdp reset' first");
             }
             SubnetFilter filter = context.parts()
                     .add(new SubnetFilter(
-                            context.kernel(), node.route(), subnets.range().orElseThrow()));
+                            context.kernel(),
+                            node.devices().setup().route(),
+                            subnets.range().orElseThrow()));
             filter.update();
             started = Optional.of(new Started(filter, node));
             node.programmer().every(AUDIT_INTERVAL, "isolated subnets", filter::repair);
@@ -109,7 +131,7 @@ public final class IsolationFeature implements Feature<IsolationReport> {
             return started.map(it -> report(it.filter().members(), it.node()));
         }
 
-        private IsolationReport report(Map<LinkIndex, Cidr> ports, FeatureContext.Node node) {
+        private IsolationReport report(Map<LinkIndex, Cidr> ports, AgentCore node) {
             Multimap<String, String> members = TreeMultimap.create();
             Multimap<String, String> others = TreeMultimap.create();
             for (Attachment container : node.attached().lastPublished()) {
@@ -126,11 +148,12 @@ public final class IsolationFeature implements Feature<IsolationReport> {
                     .toList());
         }
 
-        private static String name(Attachment container, Cidr address, FeatureContext.Node node) {
+        private static String name(Attachment container, Cidr address, AgentCore node) {
             String name = container
                     .pod()
                     .map(PodRef::toString)
-                    .or(() -> node.names()
+                    .or(() -> node.host()
+                            .names()
                             .flatMap(names -> names.table().nameOf(address.address()))
                             .map(CharMatcher.is('.')::trimTrailingFrom))
                     .or(container::identifier)

@@ -1,5 +1,7 @@
 package io.fastdp.agent.feature;
 
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.firewall.table.AgentTable;
@@ -14,17 +16,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects {@link MulticastSnooping} to the agent. */
-final class MulticastFeature implements Feature<MulticastStatus> {
+final class MulticastFeature implements Feature<MulticastFeature.Settings, MulticastStatus> {
     private static final Logger LOG = LoggerFactory.getLogger(MulticastFeature.class);
 
+    record Settings(boolean isOn) {}
+
     @Override
-    public Declaration<MulticastStatus> declaration() {
-        return new Declaration<>("Multicast", MulticastStatus.class, List.of(LaunchFlag.MULTICAST_SNOOPING), "");
+    public Declaration<Settings, MulticastStatus> declaration() {
+        return new Declaration<>(
+                "Multicast", Settings.class, MulticastStatus.class, List.of(LaunchFlag.MULTICAST_SNOOPING), "");
     }
 
     @Override
-    public Instance<MulticastStatus> create(FeatureContext context) {
-        return new Running(context);
+    public Settings settings(FlagReader flags) {
+        return new Settings(flags.on(LaunchFlag.MULTICAST_SNOOPING));
+    }
+
+    @Override
+    public Instance<MulticastStatus> create(Settings settings, FeatureContext context) {
+        return new Running(settings, context);
     }
 
     @Override
@@ -38,20 +48,27 @@ final class MulticastFeature implements Feature<MulticastStatus> {
     }
 
     private static final class Running implements Instance<MulticastStatus> {
+        private final Settings settings;
         private final FeatureContext context;
         private volatile Optional<MulticastSnooping> snooping = Optional.empty();
 
-        private Running(FeatureContext context) {
+        private Running(Settings settings, FeatureContext context) {
+            this.settings = settings;
             this.context = context;
         }
 
         @Override
-        public void start(FeatureContext.Node node) {
-            if (context.isOn(LaunchFlag.MULTICAST_SNOOPING)) {
+        public void start(AgentCore node) {
+            if (settings.isOn()) {
                 var created = context.parts().add(new MulticastSnooping(context.kernel(), context.problems()));
                 snooping = Optional.of(created);
                 PeerUid self = node.mesh().view().topology().self().summary().uid();
-                created.start(context.config().datapath().bridge(), node.mesh(), self, node.state(), node.sleeve());
+                created.start(
+                        context.config().datapath().bridge(),
+                        node.mesh(),
+                        self,
+                        node.forwarding().loop()::state,
+                        node.forwarding().sleeve());
                 return;
             }
             try {

@@ -1,5 +1,8 @@
 package io.fastdp.agent.feature;
 
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.flag.FlagException;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.status.Metrics;
 import io.fastdp.base.file.AgentFile;
@@ -15,17 +18,32 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Connects {@link PasswordRotation} to the agent. It has a status only while the agent accepts two passwords. */
-final class PasswordFeature implements Feature<PasswordRotation.Status> {
+final class PasswordFeature implements Feature<PasswordFeature.Settings, PasswordRotation.Status> {
     private static final int NAMED = 5;
 
+    /** The passwords are no settings, because their files are reread while the agent runs. */
+    record Settings() {}
+
     @Override
-    public Declaration<PasswordRotation.Status> declaration() {
+    public Declaration<Settings, PasswordRotation.Status> declaration() {
         return new Declaration<>(
-                "Passwords", PasswordRotation.Status.class, List.of(LaunchFlag.NEXT_PASSWORD_FILE), "");
+                "Passwords", Settings.class, PasswordRotation.Status.class, List.of(LaunchFlag.NEXT_PASSWORD_FILE), "");
     }
 
     @Override
-    public Instance<PasswordRotation.Status> create(FeatureContext context) {
+    public Settings settings(FlagReader flags) {
+        return new Settings();
+    }
+
+    @Override
+    public void checkWithoutPassword(FlagReader flags) throws FlagException {
+        if (flags.nonBlank(LaunchFlag.NEXT_PASSWORD_FILE).isPresent()) {
+            throw FlagException.fatal("--next-password-file needs a current password: add --password-file");
+        }
+    }
+
+    @Override
+    public Instance<PasswordRotation.Status> create(Settings settings, FeatureContext context) {
         return new Running(context);
     }
 
@@ -60,13 +78,14 @@ final class PasswordFeature implements Feature<PasswordRotation.Status> {
         }
 
         @Override
-        public void start(FeatureContext.Node node) {
+        public void start(AgentCore node) {
             StateFile file = new StateFile(
                     AgentFile.PASSWORD_USE.path(context.config().identity().dbPrefix()));
             rotation = context.config()
                     .mesh()
                     .passwordSource()
-                    .map(source -> new PasswordRotation(source, node.mesh(), node.revoker(), file, context.problems()));
+                    .map(source -> new PasswordRotation(
+                            source, node.mesh(), node.forwarding().revoker(), file, context.problems()));
             rotation.ifPresent(it -> context.parts().add(it).start());
         }
 

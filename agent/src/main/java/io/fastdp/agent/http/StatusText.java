@@ -67,7 +67,7 @@ final class StatusText {
         line(page, "TrustedSubnets", list(router.trustedSubnets()));
         status.dataPath().fallbackDescription().ifPresent(type -> line(page, "BridgeType", type));
         router.podMtu().ifPresent(pod -> line(page, "PodMTU", pod.mtu() + " (" + pod.reason() + ")"));
-        for (Feature<?> feature : Features.ALL) {
+        for (Feature<?, ?> feature : Features.ALL) {
             String label = feature.declaration().label();
             Features.summary(feature, status).ifPresent(text -> line(page, label, text));
         }

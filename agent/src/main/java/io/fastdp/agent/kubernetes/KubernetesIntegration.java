@@ -291,10 +291,14 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         }
 
         @Override
+        public ServiceRangeReconciler.Cluster cluster() {
+            var pods = new PodNameLookup(
+                    api, self.nodeName(), timing::now, task -> Threads.start("fastdp-pod-names", task));
+            return new ServiceRangeReconciler.Cluster(exposed, pods::nameOf);
+        }
+
+        @Override
         public void reportServiceRanges(ServiceRangeReconciler to) {
-            to.keepBridgeAddresses(exposed);
-            to.namePodsBy(new PodNameLookup(
-                    api, self.nodeName(), timing::now, task -> Threads.start("fastdp-pod-names", task))::nameOf);
             services.follow(to::update);
         }
 

@@ -4,7 +4,9 @@ import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.diagnostics.rpc.PeerRpc;
@@ -47,8 +49,15 @@ final class FakeAgentControl implements AgentControl {
 
     @Override
     public Optional<AttachmentService> attachments() {
-        return Optional.of(
-                new AttachmentService("weave", bridge, addresses, Optional.empty(), later -> {}, NetworkRole.PRIMARY));
+        return Optional.of(new AttachmentService(
+                "weave",
+                bridge,
+                addresses,
+                Optional.empty(),
+                later -> {},
+                NetworkRole.PRIMARY,
+                IsolatedSubnets.NONE,
+                AttachmentHooks.NONE));
     }
 
     @Override

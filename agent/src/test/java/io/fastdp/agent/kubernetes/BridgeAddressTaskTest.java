@@ -3,7 +3,9 @@ package io.fastdp.agent.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.AgentControl;
+import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.ipam.AllocatorEvent;
@@ -136,7 +138,14 @@ class BridgeAddressTaskTest {
     /** Supports only the methods that are called. */
     private AgentControl agent() {
         AttachmentService attachments = new AttachmentService(
-                "weave", bridge, Optional.of(new Allocator()), Optional.empty(), later -> {}, NetworkRole.PRIMARY);
+                "weave",
+                bridge,
+                Optional.of(new Allocator()),
+                Optional.empty(),
+                later -> {},
+                NetworkRole.PRIMARY,
+                IsolatedSubnets.NONE,
+                AttachmentHooks.NONE);
         return (AgentControl) Proxy.newProxyInstance(
                 AgentControl.class.getClassLoader(),
                 new Class<?>[] {AgentControl.class},

@@ -89,7 +89,9 @@ public final class IpamIntegration {
         var first = new AllocatorEvent.Start(loaded.content().snapshot(), loaded.ringMayBeStale());
         host.start(first);
         options.fixedRange().ifPresent(range -> host.post(new AllocatorEvent.FixedRangeChanged(range, Map.of())));
-        return new IpamIntegration(config, host, first, new WeaveNetPeerDetector(self.name()));
+        var created = new IpamIntegration(config, host, first, new WeaveNetPeerDetector(self.name()));
+        mesh.addListener(created::onMesh);
+        return created;
     }
 
     public AllocatorService host() {
@@ -152,7 +154,15 @@ public final class IpamIntegration {
                 .whenComplete((reply, failure) -> then.run());
     }
 
-    public void onView(MeshView view) {
+    private void onMesh(MeshEvent event) {
+        if (event instanceof MeshEvent.ViewChanged changed) {
+            onView(changed.view());
+        } else if (event instanceof MeshEvent.TargetsChanged changed) {
+            onTargets(changed);
+        }
+    }
+
+    private void onView(MeshView view) {
         Set<PeerName> peers = names(view);
         if (!peers.equals(reachable)) {
             reachable = peers;
@@ -160,7 +170,7 @@ public final class IpamIntegration {
         }
     }
 
-    public void onTargets(MeshEvent.TargetsChanged event) {
+    private void onTargets(MeshEvent.TargetsChanged event) {
         host.post(new AllocatorEvent.PeersExpected(1 + event.promising()));
         host.saveTargets(event.targets());
     }

@@ -49,16 +49,26 @@ public final class ServiceRangeReconciler {
 
     private final Lock containers;
     private final OpenProblems problems;
+    private final Cluster cluster;
 
     private volatile ServiceRanges ranges = ServiceRanges.NONE;
-    private volatile List<String> fixed = List.of();
-    private volatile Function<InetAddress, Optional<String>> podNames = address -> Optional.empty();
+
     private volatile Optional<Node> node = Optional.empty();
 
     // Confined to the programmer's thread.
     private Routed routed = new Routed(List.of(), Set.of());
     private List<String> hidden = List.of();
     private CompletableFuture<?> replacing = CompletableFuture.completedFuture(null);
+
+    /**
+     * What only Kubernetes knows.
+     *
+     * @param fixed the bridge addresses that the operator has chosen, with prefix lengths. They are reported, not replaced
+     * @param podNames names a pod whose interface records no name; must not block
+     */
+    public record Cluster(List<String> fixed, Function<InetAddress, Optional<String>> podNames) {
+        public static final Cluster NONE = new Cluster(List.of(), address -> Optional.empty());
+    }
 
     /** @param attacher used on the programmer's thread only */
     private record Node(
@@ -72,7 +82,8 @@ public final class ServiceRangeReconciler {
     private record Routed(List<IpPrefix> ranges, Set<IpPrefix> bridgeAddresses) {}
 
     /** @param containers held while all containers are changed, so that none is being attached */
-    public ServiceRangeReconciler(Lock containers, OpenProblems problems) {
+    public ServiceRangeReconciler(Lock containers, OpenProblems problems, Cluster cluster) {
+        this.cluster = cluster;
         this.containers = containers;
         this.problems = problems;
     }
@@ -89,16 +100,6 @@ public final class ServiceRangeReconciler {
         node = Optional.of(started);
         attached.follow(this::reportPods);
         programmer.every(INTERVAL, TASK, () -> reconcile(started));
-    }
-
-    /** Names the bridge addresses that the operator has fixed, with prefix lengths. They are reported, not replaced. */
-    public void keepBridgeAddresses(List<String> addresses) {
-        fixed = List.copyOf(addresses);
-    }
-
-    /** Sets how to name a pod whose interface records no name. The lookup must not block. */
-    public void namePodsBy(Function<InetAddress, Optional<String>> lookup) {
-        podNames = lookup;
     }
 
     /** Replaces the ranges. No allocation that is requested after this call gets one of their addresses. */
@@ -144,7 +145,7 @@ public final class ServiceRangeReconciler {
         // A container that cannot be found would lose its gateway.
         if (hidden.isEmpty() && replacing.isDone()) {
             inside.stream()
-                    .filter(address -> !fixed.contains(address.toString()))
+                    .filter(address -> !cluster.fixed().contains(address.toString()))
                     .findFirst()
                     .ifPresent(address -> requestReplacement(on, address));
         }
@@ -211,7 +212,7 @@ public final class ServiceRangeReconciler {
             return;
         }
         String advice = "it is replaced as soon as this node gets a free address";
-        if (inside.stream().map(Cidr::toString).anyMatch(fixed::contains)) {
+        if (inside.stream().map(Cidr::toString).anyMatch(cluster.fixed()::contains)) {
             advice = "choose another WEAVE_EXPOSE_IP";
         } else if (!hidden.isEmpty()) {
             advice = "drain this node, so that the address can be replaced";
@@ -224,7 +225,7 @@ public final class ServiceRangeReconciler {
 
     /** Called after each change of the containers, and after each periodic scan. */
     private void reportPods(List<Attachment> all) {
-        Optional<String> text = describePods(all, ranges, podNames);
+        Optional<String> text = describePods(all, ranges, cluster.podNames());
         text.ifPresentOrElse(
                 found -> problems.report(TASK + " pods", ProblemCode.SERVICE_ADDRESS_IN_USE, found),
                 () -> problems.resolve(TASK + " pods"));

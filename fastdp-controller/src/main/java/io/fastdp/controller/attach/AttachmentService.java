@@ -3,7 +3,6 @@ package io.fastdp.controller.attach;
 import io.fastdp.base.concurrent.Transaction;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
-import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.ipam.AddressAssignments;
@@ -13,7 +12,6 @@ import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.ArrayList;
@@ -50,23 +48,10 @@ public final class AttachmentService {
     private final Executor later;
     private final Optional<Ipv6Range> ipv6;
     private final NetworkRole role;
+    private final IsolatedSubnets isolation;
+    private final AttachmentHooks hooks;
     /** The latest unfinished attachment of each container, by its identifier. */
     private final Map<String, Transaction<?>> attempts = new ConcurrentHashMap<>();
-
-    private volatile Optional<FixedAddressSource> fixedAddresses = Optional.empty();
-    private volatile IsolatedSubnets isolation = IsolatedSubnets.NONE;
-    private volatile Admission admission = port -> CompletableFuture.completedFuture(null);
-    private volatile Function<Inet4Address, CompletionStage<?>> releaseReservation = CompletableFuture::completedFuture;
-
-    /** Delays a new container until it may use the network. */
-    public interface Admission {
-        /**
-         * Completes when the network policies of a container are in force.
-         *
-         * @param port index of its host end
-         */
-        CompletionStage<Void> admit(LinkIndex port);
-    }
 
     /**
      * An attached container.
@@ -88,25 +73,17 @@ public final class AttachmentService {
             Optional<AddressControl> allocator,
             Optional<Ipv6Range> ipv6,
             Executor later,
-            NetworkRole role) {
+            NetworkRole role,
+            IsolatedSubnets isolation,
+            AttachmentHooks hooks) {
+        this.isolation = isolation;
+        this.hooks = hooks;
         this.role = role;
         this.ipv6 = ipv6;
         this.bridge = bridge;
         this.ports = ports;
         this.allocator = allocator;
         this.later = later;
-    }
-
-    /** Creates the service of an agent. */
-    public AttachmentService(LaunchConfig config, BridgePorts ports, Optional<AddressControl> allocator) {
-        this(
-                config.datapath().bridge(),
-                ports,
-                allocator,
-                config.ipam().ipv6(),
-                AttachExecutor.afterTimeout(),
-                config.role());
-        isolation = config.ipam().isolation();
     }
 
     /**
@@ -157,29 +134,14 @@ public final class AttachmentService {
         return ipv6.map(range -> range.addresses(assigned)).orElse(List.of(assigned.prefix()));
     }
 
-    /** Sets who decides the addresses of pods before the allocator is asked. */
-    public void fixAddressesBy(FixedAddressSource source) {
-        fixedAddresses = Optional.of(source);
-    }
-
     /** Whether a pod can have this address without the allocator. */
     public boolean isFixed(Inet4Address address) {
-        return fixedAddresses.filter(source -> source.covers(address)).isPresent();
+        return hooks.fixedAddresses().filter(source -> source.covers(address)).isPresent();
     }
 
     /** Whether an interface with this address would join an isolated network. */
     public boolean isIsolated(Cidr address) {
         return isolation.networkOf(address).isPresent();
-    }
-
-    /** Sets the admission check that new containers wait for. */
-    public void admitBy(Admission next) {
-        admission = next;
-    }
-
-    /** Sets how the {@linkplain #reservationOf reservation} of an address ends before the address is exposed. */
-    public void releaseReservationsBy(Function<Inet4Address, CompletionStage<?>> release) {
-        releaseReservation = release;
     }
 
     /** Attaches a container. */
@@ -231,7 +193,7 @@ public final class AttachmentService {
     private CompletionStage<RequestedAddress> resolve(
             Transaction<?> transaction, Optional<PodRef> pod, String interfaceName, RequestedAddress wanted) {
         transaction.nowWaitingFor(() -> "the API server, which decides on fixed addresses");
-        return fixedAddresses
+        return hooks.fixedAddresses()
                 .flatMap(source -> pod.map(it -> source.resolve(it, interfaceName, wanted, transaction::isAwaited)))
                 .orElseGet(() -> CompletableFuture.completedFuture(wanted));
     }
@@ -255,7 +217,7 @@ public final class AttachmentService {
 
     private CompletionStage<?> unreserve(RequestedAddress wanted) {
         return wanted instanceof RequestedAddress.Fixed fixed
-                ? releaseReservation.apply(fixed.address().address())
+                ? hooks.releaseReservation().apply(fixed.address().address())
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -422,8 +384,11 @@ public final class AttachmentService {
         transaction.nowWaitingFor(() -> "the kernel to create the interface");
         return ports.attach(wanted, transaction::isAwaited).thenCompose(result -> {
             transaction.onRollback(() -> ports.undo(result));
-            transaction.nowWaitingFor(() -> "the pod's network policies");
-            return admission.admit(result.attachment().hostIndex()).thenApply(admitted -> result.attachment());
+            return inSequence(hooks.admissions(), each -> {
+                        transaction.nowWaitingFor(each::subject);
+                        return each.check().apply(result.attachment()).thenApply(done -> each);
+                    })
+                    .thenApply(admitted -> result.attachment());
         });
     }
 

@@ -2,7 +2,6 @@ package io.fastdp.controller.config;
 
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -22,8 +21,6 @@ import java.util.OptionalInt;
  * @param hooks the firewall hooks for a network policy controller
  * @param masqueradeLocal whether traffic to local containers is masqueraded, off by {@code --no-masq-local}
  * @param rules where the host's packet filter rules are kept, {@code --host-rules}
- * @param featureFlags the value of each optional feature's flag, by the flag's name
- * @param sourceGuard whether containers are kept from claiming others' addresses, off by {@code --source-guard=false}
  * @param role whether this is the containers' main network or an additional one, {@code --secondary}
  */
 public record DatapathOptions(
@@ -37,8 +34,6 @@ public record DatapathOptions(
         ExternalPolicyMode hooks,
         boolean masqueradeLocal,
         FirewallMode rules,
-        Map<String, String> featureFlags,
-        boolean sourceGuard,
         NetworkRole role) {
 
     /** The datapath's name, or the default if none was given. */
@@ -48,18 +43,6 @@ public record DatapathOptions(
 
     DatapathOptions with(ExternalPolicyMode others) {
         return new DatapathOptions(
-                bridge,
-                datapath,
-                fast,
-                openvswitch,
-                bridged,
-                mtu,
-                dockerBridge,
-                others,
-                masqueradeLocal,
-                rules,
-                featureFlags,
-                sourceGuard,
-                role);
+                bridge, datapath, fast, openvswitch, bridged, mtu, dockerBridge, others, masqueradeLocal, rules, role);
     }
 }

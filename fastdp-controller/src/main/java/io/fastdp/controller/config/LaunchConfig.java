@@ -37,6 +37,7 @@ public record LaunchConfig(
         Ipam ipam,
         Optional<DnsOptions> names,
         Optional<DockerOptions> docker,
+        FeatureSettings features,
         LogLevel logLevel,
         SortedMap<String, String> given,
         List<String> withoutEffect) {
@@ -56,20 +57,41 @@ public record LaunchConfig(
     public LaunchConfig withPeerName(String name) {
         Identity named = new Identity(
                 Optional.of(name), identity.nickName(), identity.dbPrefix(), identity.hostRoot(), identity.procPath());
-        return new LaunchConfig(named, mesh, datapath, listeners, ipam, names, docker, logLevel, given, withoutEffect);
+        return new LaunchConfig(
+                named, mesh, datapath, listeners, ipam, names, docker, features, logLevel, given, withoutEffect);
     }
 
     /** The same configuration with further peers to connect to. */
     public LaunchConfig withMorePeers(List<String> peers) {
         MeshOptions connected = mesh.with(mesh.targets().withMore(peers));
         return new LaunchConfig(
-                identity, connected, datapath, listeners, ipam, names, docker, logLevel, given, withoutEffect);
+                identity,
+                connected,
+                datapath,
+                listeners,
+                ipam,
+                names,
+                docker,
+                features,
+                logLevel,
+                given,
+                withoutEffect);
     }
 
     /** The same configuration with different firewall hooks for a network policy controller. */
     public LaunchConfig with(ExternalPolicyMode hooks) {
         return new LaunchConfig(
-                identity, mesh, datapath.with(hooks), listeners, ipam, names, docker, logLevel, given, withoutEffect);
+                identity,
+                mesh,
+                datapath.with(hooks),
+                listeners,
+                ipam,
+                names,
+                docker,
+                features,
+                logLevel,
+                given,
+                withoutEffect);
     }
 
     public LaunchConfig with(PasswordSource passwords) {
@@ -81,6 +103,7 @@ public record LaunchConfig(
                 ipam,
                 names,
                 docker,
+                features,
                 logLevel,
                 given,
                 withoutEffect);

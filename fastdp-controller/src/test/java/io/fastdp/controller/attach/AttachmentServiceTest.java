@@ -72,6 +72,21 @@ class AttachmentServiceTest {
     }
 
     @Test
+    void containerMustPassEveryAdmissionInTurn() {
+        CompletableFuture<Void> quota = new CompletableFuture<>();
+        bridge.policyObstacle = Optional.of("network policies do not hold yet");
+        AttachmentService service =
+                bridge.attachments(AttachmentHooks.NONE.withAdmission("its quota", container -> quota));
+
+        Transaction<Attached> attempt = service.attach(request(false, RequestedAddress.ANY));
+        assertThat(attempt.result()).isNotDone();
+        assertThat(attempt.waitingFor()).isEqualTo("its quota");
+
+        quota.complete(null);
+        assertThat(failure(attempt)).hasMessage("network policies do not hold yet");
+    }
+
+    @Test
     void containerWhosePoliciesAreNotInForceIsRemoved() {
         bridge.policyObstacle = Optional.of("network policies do not hold yet");
 

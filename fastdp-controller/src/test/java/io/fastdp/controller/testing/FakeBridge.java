@@ -1,12 +1,14 @@
 package io.fastdp.controller.testing;
 
 import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.BridgePorts;
 import io.fastdp.controller.attach.BridgePorts.AttachResult;
 import io.fastdp.controller.attach.ExposeMode;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.attach.NamespaceRef;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
@@ -74,12 +76,25 @@ public final class FakeBridge implements BridgePorts, AddressControl {
 
     /** What attaches to this bridge. */
     public AttachmentService attachments() {
-        AttachmentService all = new AttachmentService(
-                "weave", this, allocates ? Optional.of(this) : Optional.empty(), Optional.empty(), later::add, role);
-        all.admitBy(port -> policyObstacle
-                .<CompletionStage<Void>>map(why -> CompletableFuture.failedFuture(new IOException(why)))
-                .orElseGet(() -> CompletableFuture.completedFuture(null)));
-        return all;
+        return attachments(AttachmentHooks.NONE);
+    }
+
+    /** The same, with hooks that precede the network policies. */
+    public AttachmentService attachments(AttachmentHooks hooks) {
+        AttachmentHooks all = hooks.withAdmission(
+                "the pod's network policies",
+                container -> policyObstacle
+                        .<CompletionStage<Void>>map(why -> CompletableFuture.failedFuture(new IOException(why)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+        return new AttachmentService(
+                "weave",
+                this,
+                allocates ? Optional.of(this) : Optional.empty(),
+                Optional.empty(),
+                later::add,
+                role,
+                IsolatedSubnets.NONE,
+                all);
     }
 
     /** An interface that is there already. */

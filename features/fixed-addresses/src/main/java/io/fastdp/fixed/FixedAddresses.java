@@ -7,7 +7,8 @@ import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.attach.BridgePorts;
+import io.fastdp.controller.attach.FixedAddressSource;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.state.DeferredWriter;
 import io.fastdp.controller.state.StateFile;
@@ -96,7 +97,8 @@ public final class FixedAddresses implements Closeable {
     public record Node(
             Mesh mesh,
             AllocatorService allocator,
-            AttachmentService attachments,
+            BridgePorts ports,
+            Optional<Ipv6Range> ipv6,
             AttachedContainers attached,
             Supplier<List<IpPrefix>> services,
             OpenProblems problems) {}
@@ -143,12 +145,13 @@ public final class FixedAddresses implements Closeable {
      *
      * @param api present on Kubernetes
      * @param allowed keeps the addresses that namespaces are allowed for the next agent
+     * @return who decides the addresses of pods; empty without an API server
      */
-    public void start(
+    public Optional<FixedAddressSource> start(
             Optional<ApiServerClient> api, StateFile allowed, PodPolicies policies, GrantTransport transport) {
         GrantConfirmations confirmations = new GrantConfirmations(transport, () -> view.nodes(), CONFIRMATION_TIMEOUT);
         pods = api.map(client -> new PodAddresses(this, node, client, allowed, policies, confirmations));
-        pods.ifPresent(node.attachments()::fixAddressesBy);
+
         // The thread's own requests renew the allocator's status too.
         node.allocator().listen(next -> {
             if (!next.equals(node.allocator().status())) {
@@ -156,6 +159,7 @@ public final class FixedAddresses implements Closeable {
             }
         });
         loop.start(this::run, error -> {}, () -> LIST_TIMEOUT);
+        return pods.map(FixedAddressSource.class::cast);
     }
 
     /** Returns the latest snapshot, without blocking. */
@@ -268,7 +272,7 @@ public final class FixedAddresses implements Closeable {
     /** The addresses of the range that a container was given. Those that it has added itself do not count. */
     Set<Inet4Address> addressesOf(Attachment container) {
         return node.attached().ownership().allocatedTo(container).stream()
-                .flatMap(each -> Ipv6Range.originOf(each, node.attachments().ipv6()).stream())
+                .flatMap(each -> Ipv6Range.originOf(each, node.ipv6()).stream())
                 .filter(range::contains)
                 .collect(Collectors.toSet());
     }

@@ -97,7 +97,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
                 node.attached().ownership(),
                 fixed::changed);
         this.staticPods = new StaticPods(cluster, node.problems(), Stopwatch.createStarted()::elapsed);
-        this.stale = new StaleContainers(cluster, node.attachments().ports(), threads);
+        this.stale = new StaleContainers(cluster, node.ports(), threads);
     }
 
     /**
@@ -109,9 +109,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
         if (!uids.equals(toldPolicies)) {
             toldPolicies = uids;
             Map<InetAddress, Set<String>> all = new HashMap<>(uids);
-            node.attachments()
-                    .ipv6()
-                    .ifPresent(ipv6 -> uids.forEach((address, pods) -> all.put(ipv6.derive(address), pods)));
+            node.ipv6().ifPresent(ipv6 -> uids.forEach((address, pods) -> all.put(ipv6.derive(address), pods)));
             policies.setHolders(all);
         }
         guard.update(containers);

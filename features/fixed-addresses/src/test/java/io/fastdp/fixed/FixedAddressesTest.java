@@ -55,7 +55,8 @@ class FixedAddressesTest {
                 .thenReturn(List.of(new AllocatorStatus.Entry("10.32.0.0", 256, absent, "db", false, 1)));
         Mesh mesh = mock(Mesh.class, RETURNS_MOCKS);
         when(mesh.view()).thenReturn(new MeshHarness(1).start(1).mesh().view());
-        var node = new FixedAddresses.Node(mesh, allocator, mock(), mock(), List::of, new OpenProblems());
+        var node = new FixedAddresses.Node(
+                mesh, allocator, mock(), Optional.empty(), mock(), List::of, new OpenProblems());
         ArgumentCaptor<Gossiper> channel = ArgumentCaptor.captor();
         FixedAddresses before = new FixedAddresses(RANGE, file(), node);
         verify(mesh).channel(eq(AddressUseGossip.CHANNEL), channel.capture());
@@ -89,7 +90,7 @@ class FixedAddressesTest {
         Mesh mesh = new MeshHarness(1).start(1).mesh();
         Mesh unstarted = mock(Mesh.class, RETURNS_MOCKS);
         when(unstarted.view()).thenReturn(mesh.view());
-        var node = new FixedAddresses.Node(unstarted, allocator, mock(), mock(), List::of, problems);
+        var node = new FixedAddresses.Node(unstarted, allocator, mock(), Optional.empty(), mock(), List::of, problems);
 
         try (FixedAddresses fixed = new FixedAddresses(RANGE, file(), node)) {
             fixed.start(Optional.empty(), mock(), mock(), mock());

@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -117,6 +118,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
      */
     public SourceGuard(
             LaunchConfig config,
+            boolean isOn,
             PeerName self,
             NetlinkKernel kernel,
             BridgeState bridge,
@@ -129,7 +131,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         this.self = self;
         this.kernel = kernel;
         this.ipv6 = config.ipam().ipv6();
-        this.configured = config.datapath().sourceGuard() ? whenOn : State.OFF;
+        this.configured = isOn ? whenOn : State.OFF;
         StateFile file = new StateFile(AgentFile.OWNERS.path(config.identity().dbPrefix()));
         this.store = new DeferredWriter(
                 file,
@@ -150,7 +152,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     /**
      * Puts the guard in force. Call this before the mesh starts, and before the agent reads the bridge's forwarding entries.
      *
-     * @param found the containers that are attached, which the agent's list adopts once they can be screened
+     * @param found the containers that are attached, which the agent's list adopts afterwards
      */
     public void start(Agent parts, List<Attachment> found) throws NetlinkException {
         if (enforcer.isEmpty()) {
@@ -165,7 +167,11 @@ public final class SourceGuard implements AddressOwnership, Closeable {
             evictForeignMacs(Set.of());
         }
         agent = parts;
-        parts.attached().adopt(found);
+    }
+
+    /** Schedules the periodic work. Call this after {@link #start}, once the containers are adopted. */
+    public void startAudit() {
+        Agent parts = Objects.requireNonNull(agent);
         parts.programmer().every(AUDIT_INTERVAL, "source guard audit", () -> audit(parts));
     }
 

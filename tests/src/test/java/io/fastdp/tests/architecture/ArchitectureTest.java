@@ -3,6 +3,7 @@ package io.fastdp.tests.architecture;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -140,6 +141,17 @@ class ArchitectureTest {
                 .callMethodWhere(DescribedPredicate.describe(
                         "a rule's builder is passed a boolean",
                         call -> call.getTarget().getFullName().matches(".*[.]NftRule[$]Builder[.].*[(].*boolean.*")))
+                .check(PROGRAM);
+    }
+
+    @Test
+    void nothingCompletesTheWiringAfterwards() {
+        fields().that()
+                .areDeclaredInClassesThat()
+                .haveNameMatching(
+                        "io[.]fastdp[.](agent[.](components[.].*|[A-Za-z]+Stage|AgentContext|AgentFacade)|.*[.]AttachmentService)")
+                .should()
+                .beFinal()
                 .check(PROGRAM);
     }
 

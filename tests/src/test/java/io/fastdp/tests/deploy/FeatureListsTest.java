@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The scripts, the chart and the manual cannot read {@link Features}, so their lists are compared with it. */
 class FeatureListsTest {
-    static Stream<Feature.Declaration<?>> features() {
+    static Stream<Feature.Declaration<?, ?>> features() {
         return Features.ALL.stream().map(Feature::declaration);
     }
 
     @ParameterizedTest
     @MethodSource("features")
     @Tag("slow")
-    void chartRefusesExactlyWhatASecondaryAgentRefuses(Feature.Declaration<?> feature) {
+    void chartRefusesExactlyWhatASecondaryAgentRefuses(Feature.Declaration<?, ?> feature) {
         String variable = "env." + feature.flags().get(0).name();
 
         var rendering = assertThatCode(() -> Manifest.renderChart("mode=secondary", variable + "=1"));
@@ -48,7 +48,7 @@ class FeatureListsTest {
 
     @ParameterizedTest
     @MethodSource("features")
-    void manualListsTheFeatureAndItsStatusLine(Feature.Declaration<?> feature) throws IOException {
+    void manualListsTheFeatureAndItsStatusLine(Feature.Declaration<?, ?> feature) throws IOException {
         LaunchFlag flag = feature.flags().get(0);
 
         assertThat(page("reference/configuration.md")).contains("| `" + flag.dashed() + "` | `" + flag.name() + "` |");

@@ -2,13 +2,13 @@ package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.invitation.Invitation;
-import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.node.HandBackCommand;
 import io.fastdp.agent.cli.node.ResetCommand;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.diagnostics.host.ServiceJournal;
 import java.io.IOException;
 import java.nio.file.Files;

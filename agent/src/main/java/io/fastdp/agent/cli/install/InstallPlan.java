@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.SettingWarning;
 import io.fastdp.agent.cli.terminal.Option;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.LaunchWarnings;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.SettingWarning;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;

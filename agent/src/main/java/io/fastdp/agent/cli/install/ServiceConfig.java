@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.cli.launch.EnvironmentFileCheck;
-import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.FlagParser;
 import io.fastdp.agent.cli.launch.FlagValues;
 import io.fastdp.agent.cli.launch.LaunchCommand;
@@ -13,6 +12,7 @@ import io.fastdp.agent.cli.launch.LaunchWarnings;
 import io.fastdp.agent.cli.launch.SettingWarning;
 import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.cli.terminal.Option;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;

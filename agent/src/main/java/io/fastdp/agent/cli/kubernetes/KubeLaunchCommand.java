@@ -2,7 +2,6 @@ package io.fastdp.agent.cli.kubernetes;
 
 import com.google.common.base.Splitter;
 import io.fastdp.agent.AgentExtension;
-import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.FlagParser;
 import io.fastdp.agent.cli.launch.FlagValues;
 import io.fastdp.agent.cli.launch.KubeadmNetwork;
@@ -11,6 +10,7 @@ import io.fastdp.agent.cli.launch.LaunchConfigReader;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.PeerNameDerivation;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.agent.kubernetes.MembershipMarker;

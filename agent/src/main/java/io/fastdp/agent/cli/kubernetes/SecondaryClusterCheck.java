@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.kubernetes;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.KubeadmNetwork;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.kubernetes.api.ApiException;

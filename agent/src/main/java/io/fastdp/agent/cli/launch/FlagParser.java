@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.cli.terminal.UnicodeDash;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.flag.LaunchFlag.Kind;
 import io.fastdp.base.text.SpellingSuggestion;

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.launch;
 
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.flag.LaunchFlag.Kind;
 import io.fastdp.controller.config.NetworkRole;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * The value of each launch flag. The command line takes precedence over environment variables, and those over the
  * defaults. One thread fills it; afterwards it is read-only.
  */
-public final class FlagValues {
+public final class FlagValues implements FlagReader {
     private static final Pattern DURATION_PART = Pattern.compile("([0-9.]+)(ns|us|µs|ms|s|m|h)");
 
     private final Map<LaunchFlag, List<String>> set = new EnumMap<>(LaunchFlag.class);
@@ -78,6 +78,7 @@ public final class FlagValues {
         return set.containsKey(flag);
     }
 
+    @Override
     public String text(LaunchFlag flag) {
         List<String> values = set.get(flag);
         if (values != null) {
@@ -85,18 +86,6 @@ public final class FlagValues {
         }
         boolean isSecondaryRange = flag == LaunchFlag.IPALLOC_RANGE && on(LaunchFlag.SECONDARY);
         return fallback.getOrDefault(flag, isSecondaryRange ? NetworkRole.SECONDARY_RANGE : flag.defaultValue());
-    }
-
-    Optional<String> nonBlank(LaunchFlag flag) {
-        return Optional.of(text(flag)).filter(value -> !value.isBlank());
-    }
-
-    public boolean on(LaunchFlag flag) {
-        return Boolean.parseBoolean(text(flag));
-    }
-
-    int number(LaunchFlag flag) {
-        return Integer.parseInt(text(flag));
     }
 
     /** Returns a duration, clamped to the maximum of 292 years. */

@@ -1,12 +1,17 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
-import com.google.common.net.InetAddresses;
 import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.feature.FixedAddressFeature;
+import io.fastdp.agent.feature.NatFeature;
+import io.fastdp.agent.feature.RestrictedApiFeature;
+import io.fastdp.agent.flag.FlagException;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.FeatureSettings;
 import io.fastdp.controller.config.HostHeader;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
@@ -17,12 +22,9 @@ import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
-import io.fastdp.ipam.AllocatorConfig;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.ipam.address.Span;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.route.IpPrefix;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,15 +35,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Validates flag values and builds the agent's configuration from them. Where Weave Net has the same check, the error
  * message is Weave Net's.
  */
 public final class LaunchConfigReader {
-    private static final int MAX_PORT = 65_534; // VXLAN uses the next port
-    private static final int TUNNEL_PREFIX_LENGTH = 20; // one address for each short id
+
     private static final int MIN_MTU = 576; // RFC 791: every host must accept this size
     private static final int MAX_MTU = 65_535;
     private static final Duration MIN_REKEY = Duration.ofSeconds(1); // the periodic audit checks key ages
@@ -74,14 +74,17 @@ public final class LaunchConfigReader {
         LogLevel log = log();
         checkAws();
         checkSecondary();
+        checkRanges();
+        FeatureSettings features = Features.readSettings(values);
         return new LaunchConfig(
                 identity(hostName),
-                mesh(),
+                mesh(features),
                 datapath(),
-                listeners(),
-                ipam(),
-                DockerOptionsReader.names(values, datapath().bridge(), ipam().range()),
+                listeners(features),
+                ipam(features),
+                DockerOptionsReader.names(values, datapath().bridge(), values.subnet(LaunchFlag.IPALLOC_RANGE)),
                 DockerOptionsReader.docker(values),
+                features,
                 log,
                 values.shown(),
                 withoutEffect());
@@ -121,8 +124,8 @@ public final class LaunchConfigReader {
         if (role() != NetworkRole.SECONDARY) {
             return;
         }
-        for (Feature<?> feature : Features.ALL) {
-            Feature.Declaration<?> declared = feature.declaration();
+        for (Feature<?, ?> feature : Features.ALL) {
+            Feature.Declaration<?, ?> declared = feature.declaration();
             if (!declared.whyNotSecondary().isEmpty()) {
                 refuse(declared.flags().get(0), declared.whyNotSecondary());
             }
@@ -163,13 +166,10 @@ public final class LaunchConfigReader {
      * the flags before it has the cluster's IPv6 range and the password.
      */
     static void checkComplete(FlagValues values) throws FlagException {
-        if (values.on(LaunchFlag.NAT_TRAVERSAL)
-                && values.text(LaunchFlag.PASSWORD).isEmpty()) {
-            throw FlagException.fatal("--nat-traversal needs a password: give every node the same --password-file");
-        }
-        if (values.nonBlank(LaunchFlag.NEXT_PASSWORD_FILE).isPresent()
-                && values.text(LaunchFlag.PASSWORD).isEmpty()) {
-            throw FlagException.fatal("--next-password-file needs a current password: add --password-file");
+        if (values.text(LaunchFlag.PASSWORD).isEmpty()) {
+            for (Feature<?, ?> feature : Features.ALL) {
+                feature.checkWithoutPassword(values);
+            }
         }
         if (values.on(LaunchFlag.IPV6_ONLY)
                 && values.nonBlank(LaunchFlag.IPALLOC_RANGE6).isEmpty()) {
@@ -194,55 +194,23 @@ public final class LaunchConfigReader {
         }
     }
 
-    private MeshOptions mesh() throws FlagException {
+    private MeshOptions mesh(FeatureSettings features) throws FlagException {
         int minProtocol = values.number(LaunchFlag.MIN_PROTOCOL_VERSION);
         if (minProtocol < MIN_PROTOCOL || minProtocol > MAX_PROTOCOL) {
             throw FlagException.fatal("--min-protocol-version must be in range [1,2]");
         }
         return new MeshOptions(
                 values.nonBlank(LaunchFlag.HOST),
-                bounded(LaunchFlag.PORT, 1, MAX_PORT),
+                values.bounded(LaunchFlag.PORT, 1, FlagReader.MAX_PORT),
                 Optional.of(values.text(LaunchFlag.PASSWORD))
                         .filter(text -> !text.isEmpty())
                         .map(Secret::of),
                 Optional.empty(),
-                trustedSubnets(),
-                tunnelRange(),
+                values.trustedSubnets(),
+                features.get(NatFeature.Settings.class).tunnelRange(),
                 rekeyAfter(),
                 minProtocol,
                 targets());
-    }
-
-    private Optional<IpPrefix> tunnelRange() throws FlagException {
-        if (!values.on(LaunchFlag.NAT_TRAVERSAL)) {
-            return Optional.empty();
-        }
-        if (values.nonBlank(LaunchFlag.HOST).isPresent()) {
-            throw FlagException.fatal(
-                    "--nat-traversal cannot be used with --host, because the agent must also listen inside the tunnels");
-        }
-        bounded(LaunchFlag.PORT, 1, MAX_PORT - 1);
-        Cidr range = cidr(
-                "Unable to parse --tunnel-range: ",
-                values.text(LaunchFlag.TUNNEL_RANGE).strip());
-        IpPrefix prefix = range.prefix();
-        InetAddress first = prefix.address();
-        boolean isSpecial = first.isAnyLocalAddress()
-                || first.isLoopbackAddress()
-                || first.isMulticastAddress()
-                || prefix.contains(InetAddresses.fromInteger(-1));
-        if (!range.isNetwork() || prefix.length() != TUNNEL_PREFIX_LENGTH || isSpecial) {
-            throw FlagException.fatal("--tunnel-range must be a unicast network of the size /20, such as "
-                    + LaunchFlag.TUNNEL_RANGE.defaultValue() + ", not " + range);
-        }
-        if (subnet(LaunchFlag.IPALLOC_RANGE).filter(range::overlaps).isPresent()) {
-            throw FlagException.fatal("--tunnel-range " + range + " overlaps with --ipalloc-range: change one of them");
-        }
-        if (trustedSubnets().stream().anyMatch(each -> each.contains(first) || prefix.contains(each.address()))) {
-            throw FlagException.fatal("--tunnel-range " + range
-                    + " overlaps with --trusted-subnets, so forged packets would be trusted: change one of them");
-        }
-        return Optional.of(prefix);
     }
 
     private Duration rekeyAfter() throws FlagException {
@@ -262,27 +230,13 @@ public final class LaunchConfigReader {
                 values.peers(),
                 resume,
                 !values.on(LaunchFlag.NO_DISCOVERY),
-                bounded(LaunchFlag.CONN_LIMIT, 0, Integer.MAX_VALUE));
-    }
-
-    private List<IpPrefix> trustedSubnets() throws FlagException {
-        List<IpPrefix> subnets = new ArrayList<>();
-        for (String text : values.text(LaunchFlag.TRUSTED_SUBNETS).split(",", -1)) {
-            if (!text.isBlank()) {
-                String fault = "Unable to parse trusted subnets: ";
-                IpPrefix subnet = text.contains(":")
-                        ? ipv6(fault, text.strip())
-                        : cidr(fault, text.strip()).prefix();
-                subnets.add(subnet.subnet());
-            }
-        }
-        return subnets;
+                values.bounded(LaunchFlag.CONN_LIMIT, 0, Integer.MAX_VALUE));
     }
 
     private DatapathOptions datapath() throws FlagException {
         int mtu = values.number(LaunchFlag.MTU);
         if (mtu != 0) {
-            bounded(LaunchFlag.MTU, MIN_MTU, MAX_MTU);
+            values.bounded(LaunchFlag.MTU, MIN_MTU, MAX_MTU);
         }
         return new DatapathOptions(
                 deviceName(LaunchFlag.WEAVE_BRIDGE)
@@ -296,8 +250,6 @@ public final class LaunchConfigReader {
                 values.on(LaunchFlag.EXPECT_NPC) ? ExternalPolicyMode.ON : ExternalPolicyMode.OFF,
                 !values.on(LaunchFlag.NO_MASQ_LOCAL),
                 ruleTables(),
-                Features.flags().collect(Collectors.toUnmodifiableMap(LaunchFlag::flagName, values::text)),
-                values.on(LaunchFlag.SOURCE_GUARD),
                 role());
     }
 
@@ -318,13 +270,13 @@ public final class LaunchConfigReader {
         return name;
     }
 
-    private LaunchConfig.Listeners listeners() throws FlagException {
+    private LaunchConfig.Listeners listeners(FeatureSettings features) throws FlagException {
         return new LaunchConfig.Listeners(
                 listener(LaunchFlag.HTTP_ADDR),
                 listener(LaunchFlag.STATUS_ADDR),
                 listener(LaunchFlag.METRICS_ADDR),
                 socket(LaunchFlag.CNI_SOCKET),
-                values.on(LaunchFlag.RESTRICT_API),
+                features.get(RestrictedApiFeature.Settings.class).isOn(),
                 hostNames(LaunchFlag.HTTP_ALLOWED_HOSTS));
     }
 
@@ -358,9 +310,9 @@ public final class LaunchConfigReader {
         return address;
     }
 
-    private LaunchConfig.Ipam ipam() throws FlagException {
-        Optional<Cidr> range = subnet(LaunchFlag.IPALLOC_RANGE);
-        Optional<Cidr> subnet = subnet(LaunchFlag.IPALLOC_DEFAULT_SUBNET);
+    private void checkRanges() throws FlagException {
+        Optional<Cidr> range = values.subnet(LaunchFlag.IPALLOC_RANGE);
+        Optional<Cidr> subnet = values.subnet(LaunchFlag.IPALLOC_DEFAULT_SUBNET);
         Optional<String> init = values.nonBlank(LaunchFlag.IPALLOC_INIT);
         if (range.isEmpty() && subnet.isPresent()) {
             throw FlagException.fatal("--ipalloc-default-subnet specified without --ipalloc-range.");
@@ -375,42 +327,16 @@ public final class LaunchConfigReader {
         if (init.isPresent()) {
             IpamInitSyntax.check(init.get());
         }
+    }
+
+    private LaunchConfig.Ipam ipam(FeatureSettings features) throws FlagException {
         return new LaunchConfig.Ipam(
-                range, subnet, init, ipv6Range(), fixedRange(range, subnet), isolation(range, subnet));
-    }
-
-    private IsolatedSubnets isolation(Optional<Cidr> range, Optional<Cidr> subnet) throws FlagException {
-        if (!values.on(LaunchFlag.ISOLATE_SUBNETS)) {
-            return IsolatedSubnets.NONE;
-        }
-        if (range.isEmpty() || values.on(LaunchFlag.NO_BRIDGED_FASTDP)) {
-            throw FlagException.fatal(
-                    "--isolate-subnets needs --ipalloc-range, and cannot be used with --no-bridged-fastdp");
-        }
-        return new IsolatedSubnets(range, subnet);
-    }
-
-    private Optional<Cidr> fixedRange(Optional<Cidr> range, Optional<Cidr> subnet) throws FlagException {
-        Optional<String> text = values.nonBlank(LaunchFlag.FIXED_RANGE);
-        if (text.isEmpty()) {
-            if (values.on(LaunchFlag.NO_MASQ_FIXED)) {
-                throw FlagException.fatal("--no-masq-fixed (NO_MASQ_FIXED) needs --fixed-range (FIXED_RANGE)");
-            }
-            return Optional.empty();
-        }
-        Cidr fixed = cidr("Unable to parse --fixed-range: ", text.get().strip());
-        if (!fixed.isNetwork()) {
-            throw FlagException.fatal("--fixed-range must be a network, such as " + fixed.network() + ", not " + fixed);
-        }
-        Cidr all = range.orElseThrow(() -> FlagException.fatal("--fixed-range specified without --ipalloc-range."));
-        if (!Span.of(all).contains(Span.of(fixed))) {
-            throw FlagException.fatal("--fixed-range " + fixed + " must be a part of the address range " + all);
-        }
-        if (Span.of(fixed).contains(Span.of(subnet.orElse(all)).intersect(Span.of(all)))) {
-            throw FlagException.fatal(
-                    "--fixed-range " + fixed + " leaves no address for other containers: choose a smaller one");
-        }
-        return Optional.of(fixed);
+                values.subnet(LaunchFlag.IPALLOC_RANGE),
+                values.subnet(LaunchFlag.IPALLOC_DEFAULT_SUBNET),
+                values.nonBlank(LaunchFlag.IPALLOC_INIT),
+                ipv6Range(),
+                features.get(FixedAddressFeature.Settings.class).range(),
+                features.get(IsolatedSubnets.class));
     }
 
     private Optional<Ipv6Range> ipv6Range() throws FlagException {
@@ -419,7 +345,7 @@ public final class LaunchConfigReader {
             return Optional.empty();
         }
         String unparsed = "Unable to parse --ipalloc-range6: ";
-        IpPrefix prefix = ipv6(unparsed, text.get().strip());
+        IpPrefix prefix = FlagReader.ipv6(unparsed, text.get().strip());
         Optional<String> fault = Ipv6Range.validationError(prefix);
         if (fault.isPresent()) {
             throw FlagException.fatal(unparsed + fault.get());
@@ -430,47 +356,6 @@ public final class LaunchConfigReader {
                     + mtu + ": below that the kernel removes IPv6 addresses");
         }
         return Optional.of(new Ipv6Range(prefix, values.on(LaunchFlag.IPV6_ONLY), !values.on(LaunchFlag.NO_MASQ6)));
-    }
-
-    private Optional<Cidr> subnet(LaunchFlag flag) throws FlagException {
-        Optional<String> text = values.nonBlank(flag);
-        if (text.isEmpty()) {
-            return Optional.empty();
-        }
-        Cidr cidr = cidr("Unable to parse " + flag.dashed() + ": ", text.get());
-        try {
-            AllocatorConfig.requireSubnet(cidr);
-        } catch (IllegalArgumentException e) {
-            throw FlagException.fatal(String.valueOf(e.getMessage()));
-        }
-        return Optional.of(cidr);
-    }
-
-    private static Cidr cidr(String prefix, String text) throws FlagException {
-        try {
-            return Cidr.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw FlagException.fatal(prefix + e.getMessage());
-        }
-    }
-
-    private static IpPrefix ipv6(String prefix, String text) throws FlagException {
-        String fault = prefix + "invalid CIDR address: " + text + ", should be like fd00:32::/64";
-        try {
-            return Optional.of(IpPrefix.parse(text))
-                    .filter(IpPrefix::isIpv6)
-                    .orElseThrow(() -> FlagException.fatal(fault));
-        } catch (IllegalArgumentException e) {
-            throw FlagException.fatal(fault);
-        }
-    }
-
-    private int bounded(LaunchFlag flag, int min, int max) throws FlagException {
-        int value = values.number(flag);
-        if (value < min || value > max) {
-            throw FlagException.fatal(flag.dashed() + " must be in range [" + min + "," + max + "], not " + value);
-        }
-        return value;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.LaunchFlag;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
 import io.fastdp.agent.cli.terminal.BooleanText;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.ipam.address.Cidr;

@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;

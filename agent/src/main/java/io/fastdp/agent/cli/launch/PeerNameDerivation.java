@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.ipam.journal.WeaveNetDataFile;
 import io.fastdp.mesh.peer.PeerName;

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.launch;
 
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.host.CniNetworks;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package io.fastdp.agent.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.agent.feature.DirectRoutingFeature;
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
@@ -236,10 +238,10 @@ class LaunchConfigReaderTest {
     @ParameterizedTest
     @CsvSource({"1, true", "True, true", "0, false", "false, false", "'', false"})
     void theVariableTurnsDirectRoutingOnOrOff(String value, boolean on) throws FlagException {
-        assertThat(Boolean.parseBoolean(read(Map.of("DIRECT_ROUTING", value))
-                        .datapath()
-                        .featureFlags()
-                        .get("direct-routing")))
+        assertThat(read(Map.of("DIRECT_ROUTING", value))
+                        .features()
+                        .get(DirectRoutingFeature.Settings.class)
+                        .isOn())
                 .isEqualTo(on);
     }
 

@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.agent.flag.FlagException;
 import io.fastdp.controller.config.PasswordSource;
 import io.fastdp.controller.config.Secret;
 import java.io.IOException;

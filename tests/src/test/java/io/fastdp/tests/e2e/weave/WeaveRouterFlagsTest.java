@@ -97,6 +97,7 @@ class WeaveRouterFlagsTest {
                 config.ipam(),
                 config.names(),
                 config.docker(),
+                config.features(),
                 config.logLevel(),
                 Collections.emptySortedMap(),
                 List.of());

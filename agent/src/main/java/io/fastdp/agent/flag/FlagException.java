@@ -1,13 +1,13 @@
-package io.fastdp.agent.cli.launch;
+package io.fastdp.agent.flag;
 
 /** An invalid command line or configuration. Carries a one-line message and the exit status. */
 public final class FlagException extends Exception {
     private static final long serialVersionUID = 1;
 
     /** Exit status of a command line that cannot be parsed. */
-    static final int BAD_FLAG = 125;
+    public static final int BAD_FLAG = 125;
     /** Exit status of an invalid configuration. */
-    static final int FATAL = 1;
+    private static final int FATAL = 1;
 
     private static final int NO_PEER_NAME = 2;
 
@@ -18,7 +18,7 @@ public final class FlagException extends Exception {
         this.exitStatus = exitStatus;
     }
 
-    static FlagException badFlag(String message) {
+    public static FlagException badFlag(String message) {
         return new FlagException(message, BAD_FLAG);
     }
 

@@ -1,0 +1,78 @@
+package io.fastdp.agent;
+
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.components.Forwarding;
+import io.fastdp.agent.components.HostBridge;
+import io.fastdp.agent.feature.Feature;
+import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.addressing.IpamIntegration;
+import io.fastdp.controller.bridge.UnderlayWatch;
+import io.fastdp.controller.datapath.BridgeState;
+import io.fastdp.controller.mtu.PodMtuReconciler;
+import io.fastdp.controller.neighbour.LocalEndpointWatch;
+import io.fastdp.controller.startup.AdoptedState;
+import io.fastdp.sleeve.forwarder.SleeveForwarder;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the threads of an agent whose components are built, and connects it to its peers. */
+record Activation(AgentContext agent, AgentCore core) {
+    private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
+
+    void run(AdoptedState adopted) throws IOException {
+        HostBridge host = core.host().bridge();
+        List<String> targets = adopted.targets(agent.config.mesh());
+        agent.features.instances().forEach(each -> each.prepare(core));
+        adopted.kernel().takeover().run();
+        core.programmer().start(adopted.ipsec());
+        Optional<IpamIntegration> addresses = core.forwarding().addresses();
+        if (addresses.isPresent()) {
+            addresses
+                    .get()
+                    .begin(
+                            targets.size(),
+                            host.attacher().bridgeAddresses(),
+                            host.attached().lastPublished());
+        }
+        startForwarding();
+        for (Feature.Instance<?> each : agent.features.instances()) {
+            each.start(core);
+        }
+        core.mesh().start();
+        agent.features.instances().forEach(each -> each.onMeshStarted(core));
+        core.mesh().connectWhenKnown(targets).thenAccept(errors -> errors.forEach(this::reportInvalidTarget));
+    }
+
+    private void startForwarding() throws IOException {
+        Forwarding forwarding = core.forwarding();
+        BridgeState bridge = core.devices().bridge();
+        agent.parts.add(LocalEndpointWatch.start(
+                agent.kernel,
+                bridge.bridge(),
+                bridge.routerPort(),
+                agent.queue,
+                core.host().bridge().devices()::alarm,
+                core.programmer().notifications()));
+        forwarding.loop().start();
+        core.devices().dataPath().start();
+        forwarding.sleeve().ifPresent(SleeveForwarder::start);
+        PodMtuReconciler mtu = core.devices().setup().mtu();
+        core.programmer().every(PodMtuReconciler.INTERVAL, "MTU of containers", () -> {
+            mtu.check(forwarding.loop().state(), forwarding.gossip().claims());
+            mtu.own().ifPresent(forwarding.gossip()::announceMtu);
+        });
+        LOG.info("Sniffing traffic on {}", bridge.sniffing());
+        agent.parts.add(UnderlayWatch.start(
+                agent.kernel,
+                core.devices().setup().plan(),
+                change -> core.mesh().networkChanged()));
+    }
+
+    private void reportInvalidTarget(String line) {
+        LOG.warn("{}", line);
+        agent.problems.report(line, ProblemCode.INVALID_TARGET, line);
+    }
+}

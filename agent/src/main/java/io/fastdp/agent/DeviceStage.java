@@ -1,0 +1,143 @@
+package io.fastdp.agent;
+
+import io.fastdp.agent.components.NodeDevices;
+import io.fastdp.agent.components.PortHooks;
+import io.fastdp.agent.feature.Feature;
+import io.fastdp.agent.teardown.NodeTeardown;
+import io.fastdp.controller.addressing.ServiceRangeReconciler;
+import io.fastdp.controller.attach.Attacher;
+import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.controller.datapath.BridgePlan;
+import io.fastdp.controller.datapath.BridgeState;
+import io.fastdp.controller.datapath.DataPath;
+import io.fastdp.controller.device.BridgeType;
+import io.fastdp.controller.forwarding.DatapathPorts;
+import io.fastdp.controller.secondary.HostIsolation;
+import io.fastdp.controller.startup.AdoptedState;
+import io.fastdp.controller.startup.DeviceSetupContext;
+import io.fastdp.ipam.journal.AllocationStore;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The first stage of the start: selects the data path, and creates or adopts its devices.
+ *
+ * @param isFirstStart whether the node had no devices
+ * @param locked the allocator's journal, if it had to be opened before any change
+ */
+record DeviceStage(
+        AgentContext agent, DeviceSetupContext setup, boolean isFirstStart, Optional<AllocationStore> locked) {
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceStage.class);
+
+    /** Looks at the node, and changes no device yet. */
+    static DeviceStage inspect(AgentContext agent) throws IOException {
+        DeviceSetupContext setup = DeviceSetupContext.open(
+                agent.config, agent.self, agent.kernel, agent.parts, agent.containers.writeLock(), agent.clock);
+        BridgePlan plan = setup.plan();
+        boolean isFirstStart = setup.selector().detect(plan.bridge(), plan.datapath()) == BridgeType.NONE;
+        // The store's lock detects another running agent, whose devices must not be changed.
+        return new DeviceStage(agent, setup, isFirstStart, isFirstStart ? Optional.empty() : openStore(agent));
+    }
+
+    NodeDevices run() throws IOException {
+        agent.features.instances().forEach(Feature.Instance::stopPredecessor);
+        agent.encryption.closePort();
+        Optional<HostIsolation> isolation = isolate();
+        BridgeState bridge = setup.selector().select(setup.plan());
+        if (isolation.isPresent()) {
+            isolation.get().sealBridge();
+        }
+        logIdentity(bridge);
+        Optional<AllocationStore> store = isFirstStart ? openStore(agent) : locked;
+        DataPath dataPath = setup.selector()
+                .open(
+                        bridge,
+                        setup.route(),
+                        agent.config.mesh(),
+                        agent.encryption.cleartextSenders(),
+                        agent.queue,
+                        agent.kernelCounters,
+                        agent.problems,
+                        agent.parts);
+        PortHooks hooks = portHooks(bridge);
+        DatapathPorts vports = dataPath.ports(agent.config.mesh().vxlanPort());
+        var services =
+                new ServiceRangeReconciler(agent.containers.writeLock(), agent.problems, agent.extension.cluster());
+        String name = agent.config.datapath().bridge();
+        Function<RouteNetlink, Attacher> attachers = route -> new Attacher(
+                route, name, dataPath.portAttacher(route), services::ranges, hooks.ownership(), hooks.admission());
+        return new NodeDevices(
+                setup,
+                dataPath,
+                vports,
+                isolation,
+                store,
+                services,
+                hooks.ownership(),
+                attachers,
+                attachers.apply(setup.route()));
+    }
+
+    private PortHooks portHooks(BridgeState bridge) throws IOException {
+        PortHooks hooks = PortHooks.NONE;
+        for (Feature.Instance<?> feature : agent.features.instances()) {
+            hooks = feature.portHooks(bridge, hooks);
+        }
+        return hooks;
+    }
+
+    /** The bridge of a secondary network never exists without the isolating tables. */
+    private Optional<HostIsolation> isolate() throws IOException {
+        if (agent.config.role() != NetworkRole.SECONDARY) {
+            return Optional.empty();
+        }
+        String bridge = agent.config.datapath().bridge();
+        return Optional.of(agent.parts.add(HostIsolation.install(agent.kernel, setup.route(), bridge, agent.problems)));
+    }
+
+    private void logIdentity(BridgeState bridge) {
+        LOG.info("Bridge type is {}", bridge.describe());
+        LOG.info(
+                agent.config.mesh().password().isPresent()
+                        ? "Communication between peers via untrusted networks is encrypted."
+                        : "Communication between peers is unencrypted.");
+        LOG.info("Our name is {}({})", agent.self, agent.config.identity().nickName());
+    }
+
+    /** Opens the store for allocated addresses and the peer list; empty if address allocation is off. */
+    private static Optional<AllocationStore> openStore(AgentContext agent) throws IOException {
+        return agent.config.ipam().range().isPresent()
+                ? Optional.of(agent.parts.add(
+                        AllocationStore.open(agent.config.identity().dbPrefix())))
+                : Optional.empty();
+    }
+
+    /** Reads what the previous agent or Weave Net has left. It can be large, so no stage's result keeps it. */
+    AdoptedState adopt(NodeDevices devices) throws IOException {
+        return AdoptedState.read(
+                agent.self,
+                agent.stateFile,
+                devices.store(),
+                devices.dataPath(),
+                agent.encryption.read(agent.parts, devices.vports()),
+                devices.attacher());
+    }
+
+    /** Removes what a failed start has created. A failure to do so is added to {@code reason}. */
+    void rollBack(Exception reason) {
+        if (isFirstStart) {
+            BridgePlan plan = setup.plan();
+            agent.parts.close();
+            try {
+                NodeTeardown.removeNetwork(agent.kernel, plan.bridge(), plan.datapath());
+            } catch (IOException e) {
+                reason.addSuppressed(e);
+            }
+        }
+        agent.encryption.undo(reason);
+    }
+}

@@ -1,0 +1,85 @@
+package io.fastdp.agent;
+
+import io.fastdp.agent.components.Forwarding;
+import io.fastdp.agent.components.HostBridge;
+import io.fastdp.agent.components.HostServices;
+import io.fastdp.agent.components.NodeDevices;
+import io.fastdp.agent.feature.Feature;
+import io.fastdp.agent.http.HttpApi;
+import io.fastdp.controller.attach.AttachExecutor;
+import io.fastdp.controller.attach.AttachedContainers;
+import io.fastdp.controller.attach.Attacher;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.attach.AttachmentHooks;
+import io.fastdp.controller.attach.HairpinBroadcastFilter;
+import io.fastdp.controller.bridge.DeviceReconciler;
+import io.fastdp.controller.config.DnsOptions;
+import io.fastdp.controller.device.RepairBackoff;
+import io.fastdp.controller.gateway.HostGateway;
+import io.fastdp.controller.neighbour.ProbeReplyFilter;
+import io.fastdp.controller.startup.DeviceSetupContext;
+import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.dns.DnsService;
+import io.fastdp.firewall.HostRulesReconciler;
+import io.fastdp.netlink.MacAddress;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** The third stage of the start: adopts the attached containers, and starts the firewall rules and the DNS server. */
+record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding) {
+    /** @param found the containers that are attached already */
+    HostServices run(List<Attachment> found, HttpApi api) throws IOException {
+        HostBridge bridge = bridge();
+        for (Feature.Instance<?> feature : agent.features.instances()) {
+            feature.beforeAdoption(forwarding, bridge, found);
+        }
+        bridge.attached().adopt(found);
+        Optional<HostRulesReconciler> firewall = FirewallAssembly.start(
+                        agent.config, agent.self, agent.kernel, bridge, forwarding.allocator(), devices.services(), api)
+                .map(agent.parts::add);
+        AttachExecutor executor = agent.parts.add(new AttachExecutor(
+                agent.kernel,
+                devices.attachers(),
+                new AttachExecutor.Host(bridge.attached(), bridge.gateway()),
+                agent.containers,
+                AttachExecutor.afterTimeout()));
+        PeerRpc rpc = agent.parts.add(PeerRpc.on(forwarding.mesh(), agent.config.mesh(), forwarding.gossip()));
+        Optional<DnsService> names = agent.config.names().map(this::startDns);
+        AttachmentHooks hooks = forwarding
+                .allocator()
+                .map(allocator -> GatewayReservationReleaser.register(rpc, allocator))
+                .orElse(AttachmentHooks.NONE);
+        return new HostServices(bridge, firewall, executor, rpc, names, hooks);
+    }
+
+    private HostBridge bridge() throws IOException {
+        DeviceSetupContext setup = devices.setup();
+        DeviceReconciler reconciler = new DeviceReconciler(
+                setup.selector(),
+                setup.route(),
+                setup::plan,
+                devices.bridge(),
+                new RepairBackoff(agent.clock),
+                agent.restart(forwarding.mesh()));
+        AttachedContainers attached = new AttachedContainers(agent.queue, devices.ownership());
+        attached.follow(agent.parts.add(HairpinBroadcastFilter.open(agent.kernel)));
+        if (devices.bridge().routerPort().isPresent()) {
+            attached.follow(agent.parts.add(ProbeReplyFilter.open(agent.kernel, MacAddress.of(agent.self.value()))));
+        }
+        devices.dataPath().follow(attached);
+        Attacher attacher = devices.attacher();
+        HostGateway gateway = agent.parts.add(HostGateway.open(agent.config, agent.kernel, attacher));
+        return new HostBridge(reconciler, attacher, attached, gateway);
+    }
+
+    private DnsService startDns(DnsOptions options) {
+        return agent.parts.add(DnsService.start(
+                options,
+                agent.self,
+                forwarding.mesh(),
+                agent.config.identity().dbPrefix(),
+                () -> forwarding.loop().state().endpoints(),
+                agent.config.ipam().isolation()));
+    }
+}

@@ -1,0 +1,20 @@
+package io.fastdp.agent.components;
+
+import io.fastdp.controller.attach.AttachedContainers;
+import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.mesh.Mesh;
+
+/** An agent without its interfaces. It forwards frames, but nobody can ask it to attach a container. */
+public record AgentCore(NodeDevices devices, Forwarding forwarding, HostServices host) {
+    public Mesh mesh() {
+        return forwarding.mesh();
+    }
+
+    public KernelProgrammer programmer() {
+        return forwarding.programmer();
+    }
+
+    public AttachedContainers attached() {
+        return host.bridge().attached();
+    }
+}

@@ -1,0 +1,90 @@
+package io.fastdp.agent.flag;
+
+import io.fastdp.ipam.AllocatorConfig;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.route.IpPrefix;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the values of launch flags. A method that parses a value throws the message for the operator if it is invalid. */
+public interface FlagReader {
+    /** The highest value of {@code --port}. VXLAN uses the next port. */
+    int MAX_PORT = 65_534;
+
+    /** The value from the command line, or else from the environment, or else the default. */
+    String text(LaunchFlag flag);
+
+    default Optional<String> nonBlank(LaunchFlag flag) {
+        return Optional.of(text(flag)).filter(value -> !value.isBlank());
+    }
+
+    default boolean on(LaunchFlag flag) {
+        return Boolean.parseBoolean(text(flag));
+    }
+
+    default int number(LaunchFlag flag) {
+        return Integer.parseInt(text(flag));
+    }
+
+    default int bounded(LaunchFlag flag, int min, int max) throws FlagException {
+        int value = number(flag);
+        if (value < min || value > max) {
+            throw FlagException.fatal(flag.dashed() + " must be in range [" + min + "," + max + "], not " + value);
+        }
+        return value;
+    }
+
+    default Cidr cidr(LaunchFlag flag) throws FlagException {
+        return cidr("Unable to parse " + flag.dashed() + ": ", text(flag).strip());
+    }
+
+    /** A network from which addresses can be allocated; empty if the value is blank. */
+    default Optional<Cidr> subnet(LaunchFlag flag) throws FlagException {
+        Optional<String> text = nonBlank(flag);
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        Cidr cidr = cidr("Unable to parse " + flag.dashed() + ": ", text.get());
+        try {
+            AllocatorConfig.requireSubnet(cidr);
+        } catch (IllegalArgumentException e) {
+            throw FlagException.fatal(String.valueOf(e.getMessage()));
+        }
+        return Optional.of(cidr);
+    }
+
+    default List<IpPrefix> trustedSubnets() throws FlagException {
+        List<IpPrefix> subnets = new ArrayList<>();
+        for (String text : text(LaunchFlag.TRUSTED_SUBNETS).split(",", -1)) {
+            if (!text.isBlank()) {
+                String fault = "Unable to parse trusted subnets: ";
+                IpPrefix subnet = text.contains(":")
+                        ? ipv6(fault, text.strip())
+                        : cidr(fault, text.strip()).prefix();
+                subnets.add(subnet.subnet());
+            }
+        }
+        return subnets;
+    }
+
+    private static Cidr cidr(String prefix, String text) throws FlagException {
+        try {
+            return Cidr.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw FlagException.fatal(prefix + e.getMessage());
+        }
+    }
+
+    /** @param prefix begins the error message */
+    static IpPrefix ipv6(String prefix, String text) throws FlagException {
+        String fault = prefix + "invalid CIDR address: " + text + ", should be like fd00:32::/64";
+        try {
+            return Optional.of(IpPrefix.parse(text))
+                    .filter(IpPrefix::isIpv6)
+                    .orElseThrow(() -> FlagException.fatal(fault));
+        } catch (IllegalArgumentException e) {
+            throw FlagException.fatal(fault);
+        }
+    }
+}
