@@ -61,6 +61,6 @@ final class AgentContext {
 
     /** Returns an action that restarts the agent in this process, with the peers that it now dials. */
     Runnable restart(Mesh mesh) {
-        return () -> onEnd.accept(AgentLifecycle.Outcome.restart(mesh.status().targets()));
+        return new AgentRestart(() -> mesh.status().targets(), onEnd);
     }
 }

@@ -8,6 +8,7 @@ import io.fastdp.agent.http.template.Template;
 import io.fastdp.agent.http.template.TemplateException;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.text.StatusText;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;

@@ -5,6 +5,7 @@ import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.IpamFormatter;
 import io.fastdp.agent.status.Metrics;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DataPathReport;

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.host.DeviceCounters;

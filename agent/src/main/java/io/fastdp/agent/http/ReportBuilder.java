@@ -6,6 +6,8 @@ import io.fastdp.agent.feature.MulticastFormatter;
 import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.feature.RestrictedApiFeature;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.IpamFormatter;
+import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.config.NetworkRole;

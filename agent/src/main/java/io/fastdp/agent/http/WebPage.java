@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;
 import java.io.FileNotFoundException;

@@ -4,6 +4,7 @@ import io.fastdp.agent.feature.DirectRoutingFormatter;
 import io.fastdp.agent.feature.MulticastFormatter;
 import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.doctor.finding.Finding;

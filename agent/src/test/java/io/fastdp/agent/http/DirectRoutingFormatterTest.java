@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.StatusBuilder;
+import io.fastdp.agent.status.text.StatusText;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.report.DirectRoutingReport;

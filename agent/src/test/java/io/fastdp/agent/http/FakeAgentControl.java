@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.AttachmentService;

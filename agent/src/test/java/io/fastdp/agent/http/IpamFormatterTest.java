@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.agent.status.IpamFormatter;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.AllocatorStatus.Paxos;
 import io.fastdp.ipam.address.Cidr;

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.controller.membership.PasswordRotation;
 import io.fastdp.diagnostics.report.DataPathReport;

@@ -10,6 +10,7 @@ import io.fastdp.agent.status.AgentCounters.Flows;
 import io.fastdp.agent.status.AgentCounters.Sleeve;
 import io.fastdp.agent.status.AgentCounters.Upcalls;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.blocked.DenyRule;

@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.text.StatusText;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.report.MulticastReport;
 import io.fastdp.diagnostics.report.MulticastReport.FloodedPeer;

@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.report.AgentReport;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.agent.http.template.Template;
 import io.fastdp.agent.http.template.TemplateException;
+import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.base.json.JsonObject;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;

@@ -23,9 +23,11 @@ public final class PackedKeyMap<K, V> extends AbstractMap<K, V> {
     private final Function<PackedKey, K> unpack;
 
     /** The keys that fit into 64 bits, such as IPv4 and MAC addresses. */
-    private final PackedKeyTable<V> narrow = new PackedKeyTable<>(false);
+    private final LinearProbingTable<PackedKey, V> narrow =
+            new LinearProbingTable<>(slots -> new PackedKeySlots<>(1, slots));
 
-    private final PackedKeyTable<V> wide = new PackedKeyTable<>(true);
+    private final LinearProbingTable<PackedKey, V> wide =
+            new LinearProbingTable<>(slots -> new PackedKeySlots<>(2, slots));
 
     private PackedKeyMap(Class<K> keyType, Function<K, PackedKey> pack, Function<PackedKey, K> unpack) {
         this.keyType = keyType;
@@ -43,7 +45,7 @@ public final class PackedKeyMap<K, V> extends AbstractMap<K, V> {
                 keyType, key -> new PackedKey(0, pack.applyAsLong(key)), key -> unpack.apply(key.low()));
     }
 
-    private PackedKeyTable<V> tableOf(PackedKey key) {
+    private LinearProbingTable<PackedKey, V> tableOf(PackedKey key) {
         return key.high() == 0 ? narrow : wide;
     }
 
@@ -96,8 +98,9 @@ public final class PackedKeyMap<K, V> extends AbstractMap<K, V> {
         };
     }
 
-    private Iterator<Entry<K, V>> entriesOf(PackedKeyTable<V> table) {
-        return table.<Entry<K, V>>entries((key, value) -> new SimpleImmutableEntry<>(unpack.apply(key), value))
+    private Iterator<Entry<K, V>> entriesOf(LinearProbingTable<PackedKey, V> table) {
+        return table.entries()
+                .map(each -> Map.entry(unpack.apply(each.getKey()), each.getValue()))
                 .iterator();
     }
 }

@@ -104,8 +104,12 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
         }
         changes.entriesOnlyOnLeft().forEach((key, was) -> LOG.debug("{} {}: no longer {}", what, key, text.apply(was)));
         changes.entriesOnlyOnRight().forEach((key, is) -> LOG.debug("{} {}: {}", what, key, text.apply(is)));
-        changes.entriesDiffering()
-                .forEach((key, both) -> LOG.debug(
-                        "{} {}: {}, was {}", what, key, text.apply(both.rightValue()), text.apply(both.leftValue())));
+        changes.entriesDiffering().forEach((key, both) -> {
+            String is = text.apply(both.rightValue());
+            String was = text.apply(both.leftValue());
+            if (!is.equals(was)) {
+                LOG.debug("{} {}: {}, was {}", what, key, is, was);
+            }
+        });
     }
 }

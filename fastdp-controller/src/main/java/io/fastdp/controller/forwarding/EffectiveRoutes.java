@@ -104,7 +104,7 @@ final class EffectiveRoutes {
      */
     EffectiveRoutes withLive(MeshView view, Set<PeerName> disconnected, Duration now) {
         RoutingTable next = RoutingTableBuilder.of(view, live.self());
-        SuspectPeers found = suspects.in(view, disconnected);
+        SuspectPeers found = suspects.updatedFor(view, disconnected);
         Optional<TopologyChange> current = view.routes().hasOneSidedConnection()
                 ? changeAt(now)
                         .or(() -> Optional.of(new TopologyChange(routingTable(), now.plus(TopologyChange.TIMEOUT))))

@@ -39,7 +39,7 @@ record SuspectPeers(Optional<MeshView> view, ImmutableSet<HalfOpen> halfOpen, Im
     }
 
     /** @param disconnected neighbours that this node has lost, which no earlier view shows if its agent has restarted */
-    SuspectPeers in(MeshView next, Set<PeerName> disconnected) {
+    SuspectPeers updatedFor(MeshView next, Set<PeerName> disconnected) {
         if (!next.routes().hasOneSidedConnection()) {
             return new SuspectPeers(Optional.of(next), ImmutableSet.of(), ImmutableSet.of());
         }

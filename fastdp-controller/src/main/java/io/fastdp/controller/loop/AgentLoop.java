@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.Effect;
+import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.ForwardingStateMachine;
 import io.fastdp.controller.forwarding.Transition;
@@ -26,7 +27,6 @@ public final class AgentLoop implements AutoCloseable {
     /** With more connections than these, a heartbeat waits for those of other peers, which are due at the same time. */
     private static final int FEW_CONNECTIONS = 50;
 
-    private static final Duration HEARTBEAT_BATCHING = Duration.ofMillis(10);
     private static final Logger LOG = LoggerFactory.getLogger(AgentLoop.class);
 
     private final EventQueue queue;
@@ -80,7 +80,7 @@ public final class AgentLoop implements AutoCloseable {
     }
 
     private Duration batching() {
-        return state.links().connections().size() > FEW_CONNECTIONS ? HEARTBEAT_BATCHING : Duration.ZERO;
+        return state.links().connections().size() > FEW_CONNECTIONS ? EventSink.HEARTBEAT_BATCHING : Duration.ZERO;
     }
 
     private Duration untilNextWake() {

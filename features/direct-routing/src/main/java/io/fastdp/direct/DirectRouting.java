@@ -5,8 +5,8 @@ import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.kernel.HostIpsec;
-import io.fastdp.direct.path.AddressPlanner;
 import io.fastdp.direct.path.ContainerRanges;
+import io.fastdp.direct.path.DirectEndpointSelector;
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.Mesh;
@@ -130,7 +130,7 @@ public final class DirectRouting implements Closeable {
                     new NeighbourFinder(config.mesh(), ipsec::covers),
                     installed,
                     paths,
-                    new AddressPlanner(host.state().self(), ranges, installed.adoptedSources(), now()),
+                    new DirectEndpointSelector(host.state().self(), ranges, installed.adoptedSources(), now()),
                     totals,
                     this::now);
             while (loop.nextRound() && usableProbeAddress().equals(Optional.of(probeAddress))) {

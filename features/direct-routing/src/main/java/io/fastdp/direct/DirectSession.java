@@ -5,8 +5,8 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.kernel.TrafficCounts;
 import io.fastdp.direct.path.AddressPlan;
-import io.fastdp.direct.path.AddressPlanner;
 import io.fastdp.direct.path.Agreement;
+import io.fastdp.direct.path.DirectEndpointSelector;
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Probe;
@@ -55,7 +55,7 @@ final class DirectSession {
     private final NeighbourFinder neighbours;
     private final DirectKernel kernel;
     private final DirectPaths paths;
-    private final AddressPlanner planner;
+    private final DirectEndpointSelector planner;
     private final Totals totals;
     private final Supplier<Duration> clock;
 
@@ -101,7 +101,7 @@ final class DirectSession {
             NeighbourFinder neighbours,
             DirectKernel kernel,
             DirectPaths paths,
-            AddressPlanner planner,
+            DirectEndpointSelector planner,
             Totals totals,
             Supplier<Duration> clock) {
         this.host = host;

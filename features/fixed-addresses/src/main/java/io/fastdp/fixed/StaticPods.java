@@ -9,6 +9,7 @@ import io.fastdp.fixed.pod.PodApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -43,8 +44,11 @@ final class StaticPods {
             .<PodRef, Duration>build()
             .asMap();
 
-    /** When to look for the mirror of each running pod; empty once it has been seen. */
-    private final Map<PodRef, Optional<Duration>> nextCheck = new HashMap<>();
+    /** When to look again for the mirror of a running pod. */
+    private final Map<PodRef, Duration> nextCheck = new HashMap<>();
+
+    /** The running pods whose mirror has been seen. */
+    private final Set<PodRef> mirrored = new HashSet<>();
 
     StaticPods(PodApi cluster, OpenProblems problems, Supplier<Duration> clock) {
         this.cluster = cluster;
@@ -70,16 +74,15 @@ final class StaticPods {
 
     /** Reports those of the pods with ordinary addresses whose mirror turns out to ask for a fixed one. Does not block. */
     synchronized void examine(Set<PodRef> ordinary, Executor threads) {
-        Sets.difference(nextCheck.keySet(), ordinary).forEach(pod -> problems.resolve(cause(pod)));
+        Sets.difference(mirrored, ordinary).forEach(pod -> problems.resolve(cause(pod)));
+        mirrored.retainAll(ordinary);
         nextCheck.keySet().retainAll(ordinary);
         Duration now = clock.get();
         for (PodRef pod : ordinary) {
             if (isStatic(pod)
-                    && nextCheck
-                            .getOrDefault(pod, Optional.of(now))
-                            .filter(due -> due.compareTo(now) <= 0)
-                            .isPresent()) {
-                nextCheck.put(pod, Optional.of(now.plus(CHECK_INTERVAL)));
+                    && !mirrored.contains(pod)
+                    && nextCheck.getOrDefault(pod, now).compareTo(now) <= 0) {
+                nextCheck.put(pod, now.plus(CHECK_INTERVAL));
                 threads.execute(() -> checkMirror(pod));
             }
         }
@@ -94,8 +97,8 @@ final class StaticPods {
     }
 
     private synchronized void onMirror(PodRef pod, PodApi.Pod mirror) {
-        if (nextCheck.containsKey(pod)) {
-            nextCheck.put(pod, Optional.empty());
+        if (nextCheck.remove(pod) != null) {
+            mirrored.add(pod);
             if (!mirror.annotations().getOrDefault(PodApi.ADDRESS, "").isBlank()) {
                 String text = "static pod " + pod
                         + " asks for a fixed address, but got an ordinary one before its annotation was known";

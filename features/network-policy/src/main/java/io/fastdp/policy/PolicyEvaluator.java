@@ -22,7 +22,7 @@ import io.fastdp.policy.model.PolicyRule;
 import io.fastdp.policy.model.PolicyRule.NamedPort;
 import io.fastdp.policy.model.PolicyRule.PortRange;
 import io.fastdp.policy.model.PolicyType;
-import io.fastdp.policy.names.LearntAddresses;
+import io.fastdp.policy.names.DnsAnswerCache;
 import io.fastdp.policy.table.Ranges.Range;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class PolicyEvaluator {
             ClusterNodes nodes,
             Map<InetAddress, NodeSourceAddress> sources,
             List<Range> network,
-            LearntAddresses learnt,
+            DnsAnswerCache learnt,
             boolean isComplete) {
         Optional<String> nodeAt(InetAddress address) {
             return nodes.nodeAt(address)

@@ -17,7 +17,7 @@ import io.fastdp.policy.model.PodAndNamespaceReader;
 import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.names.DnsAnswer;
-import io.fastdp.policy.names.LearntAddresses;
+import io.fastdp.policy.names.DnsAnswerCache;
 import io.fastdp.policy.table.Chain;
 import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.table.SetSpec;
@@ -115,7 +115,7 @@ public final class PolicyState {
     private final String node;
     private final PolicyObjectCache cluster = new PolicyObjectCache();
     private final ClusterNodes nodes;
-    private final LearntAddresses learnt = new LearntAddresses();
+    private final DnsAnswerCache learnt = new DnsAnswerCache();
     private final Set<Kind> listed = EnumSet.noneOf(Kind.class);
     private final NodePolicyCompiler compiler;
     private final PodSets podSets;
@@ -317,7 +317,7 @@ public final class PolicyState {
     }
 
     /** The addresses of domain names. Each compilation includes their present sets. */
-    public LearntAddresses learnt() {
+    public DnsAnswerCache learnt() {
         return learnt;
     }
 

@@ -16,6 +16,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,7 @@ final class Nodes {
     private record Node(PolicyState state, List<Table> tables) {}
 
     private final Map<String, Node> nodes = new LinkedHashMap<>();
+    private final Map<PolicyState, Long> revisions = new HashMap<>();
 
     Nodes(Collection<String> names) {
         for (String name : names) {
@@ -71,7 +73,13 @@ final class Nodes {
     Set<InetAddress> sync() {
         Set<InetAddress> released = new HashSet<>();
         for (Node node : nodes.values()) {
+            long revision = node.state().revision();
             Desired desired = node.state().compile();
+            if (Long.valueOf(revision).equals(revisions.put(node.state(), revision))) {
+                assertThat(desired.tables())
+                        .as("the tables of an unchanged revision")
+                        .isEqualTo(node.tables());
+            }
             node.tables().clear();
             node.tables().addAll(desired.tables());
             released.addAll(desired.released());

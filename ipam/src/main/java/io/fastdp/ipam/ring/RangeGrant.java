@@ -23,7 +23,7 @@ final class RangeGrant {
         this.entries = ring.byToken();
     }
 
-    Ring make() {
+    Ring apply() {
         requireOwned();
         long firstFree = Math.min(ring.distance(span.start(), nextToken(span.start())), span.size());
         giveFrom(span.start(), firstFree);

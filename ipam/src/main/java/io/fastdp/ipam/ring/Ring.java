@@ -182,7 +182,7 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
      * @throws IllegalArgumentException unless all of them are the holder's own
      */
     public Ring grant(Span span, PeerName to) {
-        return new RangeGrant(this, span, to).make();
+        return new RangeGrant(this, span, to).apply();
     }
 
     /**
@@ -237,7 +237,7 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
      * @param nickName the nickname of a peer, empty if unknown
      */
     public MergeResult merge(Ring received, Predicate<Span> allocatedHere, Function<PeerName, String> nickName) {
-        return new RingMerger(this, received, allocatedHere, nickName, true).make();
+        return new RingMerger(this, received, allocatedHere, nickName, true).merge();
     }
 
     /**
@@ -245,7 +245,7 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
      * entries, since that version may already be in use for giving the range away.
      */
     public MergeResult mergeIntoOld(Ring received, Predicate<Span> allocatedHere, Function<PeerName, String> nickName) {
-        return new RingMerger(this, received, allocatedHere, nickName, false).make();
+        return new RingMerger(this, received, allocatedHere, nickName, false).merge();
     }
 
     /** How far it is from one token to the next, around the ring; the whole universe from a token to itself. */

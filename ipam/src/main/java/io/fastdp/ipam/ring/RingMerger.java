@@ -38,7 +38,7 @@ record RingMerger(
         Predicate<Span> allocatedHere,
         Function<PeerName, String> nickName,
         boolean ownEntriesCurrent) {
-    MergeResult make() {
+    MergeResult merge() {
         Optional<Refused> refused = incompatible().or(this::inconsistent);
         if (refused.isPresent()) {
             return refused.get();

@@ -27,6 +27,11 @@ final class PortAssignment {
     /** Direct neighbours are spread over so many ports, which keeps each device's hash table of addresses short. */
     private static final int NEIGHBOUR_SLOTS = 16;
 
+    private static final int RECEIVE_ONLY_SLOT = NEIGHBOUR_SLOTS;
+    private static final int FLOOD_AND_BROADCAST_SLOT = NEIGHBOUR_SLOTS + 1;
+    private static final int FLOOD_SLOT = NEIGHBOUR_SLOTS + 2;
+    private static final int UNICAST_ONLY_SLOT = NEIGHBOUR_SLOTS + 3;
+
     /** Each pair of a local address and a UDP port has its own range of so many ids. */
     private static final int SLOTS = 32;
 
@@ -105,11 +110,11 @@ final class PortAssignment {
     /** Peers share a port only if their own ports would have the same options. */
     private static int slot(TunnelId peer, Tunnel tunnel) {
         if (tunnel.remote().isEmpty()) {
-            return NEIGHBOUR_SLOTS;
+            return RECEIVE_ONLY_SLOT;
         }
         if (tunnel.is(Role.FLOODS)) {
-            return NEIGHBOUR_SLOTS + (tunnel.is(Role.BROADCASTS) ? 1 : 2);
+            return tunnel.is(Role.BROADCASTS) ? FLOOD_AND_BROADCAST_SLOT : FLOOD_SLOT;
         }
-        return tunnel.is(Role.BROADCASTS) ? peer.source().value() % NEIGHBOUR_SLOTS : NEIGHBOUR_SLOTS + 3;
+        return tunnel.is(Role.BROADCASTS) ? peer.source().value() % NEIGHBOUR_SLOTS : UNICAST_ONLY_SLOT;
     }
 }

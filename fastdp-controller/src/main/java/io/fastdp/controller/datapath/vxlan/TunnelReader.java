@@ -44,8 +44,8 @@ final class TunnelReader implements AutoCloseable {
     private static final Duration RETRY = Duration.ofSeconds(1);
     /** With more neighbours than these, the thread pauses between two reads, so that one wake-up serves many heartbeats. */
     private static final int MANY_NEIGHBOURS = 100;
-    /** Shorter than the time for which the agent loop holds back a request for a count. */
-    private static final Duration PAUSE = Duration.ofMillis(2);
+    /** A heartbeat must be read while the agent loop still holds back the request for their count. */
+    private static final Duration PAUSE = EventSink.HEARTBEAT_BATCHING.dividedBy(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(TunnelReader.class);
 

@@ -2,7 +2,6 @@ package io.fastdp.policy.blocked;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.LogMessageFormatter;
-import io.fastdp.policy.ClusterMatch;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.ConnectionVerdict.Side;
 import io.fastdp.policy.PolicyEvaluator;
@@ -31,29 +30,32 @@ public record BlockReason(
         IntFunction<Optional<NamespacedName>> podAtPort,
         Set<NamespacedName> refused)
         implements DropExplainer {
-    @Override
-    public Optional<ClusterMatch> denial(DroppedPacket packet) {
-        return packet.refusedBy()
-                .map(type -> policies.get().explain(packet.flow()).side(type))
-                .filter(side -> side.reason() == ConnectionVerdict.Reason.DENIED)
-                .flatMap(Side::deciding);
-    }
 
     @Override
-    public String text(DroppedPacket packet) {
-        PolicyEvaluator evaluator = policies.get();
-        Optional<NamespacedName> sender = podAtPort.apply(packet.incoming().value());
+    public Explanation explain(DroppedPacket packet) {
         if (packet.refusedBy().isEmpty()) {
-            return "pod " + sender.map(NamespacedName::toString).orElse("") + " does not have the address "
-                    + InetAddresses.toAddrString(packet.source());
+            return new Explanation(() -> forgery(packet), Optional.empty());
         }
-        PolicyEvaluator judge = packet.ofNode() ? evaluator : evaluator.ofForwarded();
-        ConnectionVerdict explanation = judge.explain(packet.flow());
-        PolicyType type = packet.refusedBy().get();
-        Side side = explanation.side(type);
+        PolicyEvaluator judge =
+                packet.ofNode() ? policies.get() : policies.get().ofForwarded();
+        ConnectionVerdict verdict = judge.explain(packet.flow());
+        Side side = verdict.side(packet.refusedBy().get());
+        return new Explanation(
+                () -> text(packet, judge, verdict, side),
+                side.reason() == ConnectionVerdict.Reason.DENIED ? side.deciding() : Optional.empty());
+    }
+
+    private String forgery(DroppedPacket packet) {
+        Optional<NamespacedName> sender = podAtPort.apply(packet.incoming().value());
+        return "pod " + sender.map(NamespacedName::toString).orElse("") + " does not have the address "
+                + InetAddresses.toAddrString(packet.source());
+    }
+
+    private String text(DroppedPacket packet, PolicyEvaluator judge, ConnectionVerdict verdict, Side side) {
+        PolicyEvaluator evaluator = policies.get();
         String client = judge.nodeAt(packet.source()).isEmpty() ? "a client of node " : "node ";
-        return name(explanation.egress(), packet.source(), client, evaluator) + " to "
-                + name(explanation.ingress(), packet.destination(), "node ", evaluator) + ", " + type + " "
+        return name(verdict.egress(), packet.source(), client, evaluator) + " to "
+                + name(verdict.ingress(), packet.destination(), "node ", evaluator) + ", " + side.type() + " "
                 + reason(side, evaluator) + details(side, packet, evaluator);
     }
 

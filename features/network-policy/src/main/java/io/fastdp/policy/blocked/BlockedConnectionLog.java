@@ -75,7 +75,7 @@ final class BlockedConnectionLog {
      *
      * @param now in ns
      */
-    void add(DroppedPacket packet, long now, DropExplainer explain) {
+    void add(DroppedPacket packet, long now, DropExplainer explainer) {
         if (pairs.isEmpty() && others == 0) {
             minuteStart = now;
         }
@@ -87,18 +87,21 @@ final class BlockedConnectionLog {
             if (known.isRetransmission(packet)) {
                 return;
             }
+        }
+        DropExplainer.Explanation why = explainer.explain(packet);
+        if (known != null) {
             known.more++;
         } else if (pairs.size() == MAX_PAIRS) {
             others++;
         } else {
-            Attempts first = new Attempts(linePrefix(packet) + explain.text(packet));
+            Attempts first = new Attempts(linePrefix(packet) + why.text().get());
             first.isActive = true;
             first.ports.add(packet.sourcePort());
             pairs.put(pair, first);
             log.accept(first.line);
         }
         count(packet);
-        explain.denial(packet).map(DenyRule::of).ifPresent(rule -> {
+        why.denial().map(DenyRule::of).ifPresent(rule -> {
             boolean isCounted = denied.containsKey(rule) || denied.size() < MAX_RULES;
             denied.merge(isCounted ? rule : DenyRule.OTHERS, 1L, Long::sum);
         });

@@ -10,7 +10,7 @@ import io.fastdp.policy.conntrack.ConntrackReader;
 import io.fastdp.policy.conntrack.TrackedFlow;
 import io.fastdp.policy.dns.AnswerListener;
 import io.fastdp.policy.names.DnsAnswer;
-import io.fastdp.policy.names.LearntAddresses;
+import io.fastdp.policy.names.DnsAnswerCache;
 import io.fastdp.policy.names.NameSets;
 import io.fastdp.policy.table.SetSpec;
 import java.io.Closeable;
@@ -263,7 +263,7 @@ final class NameLearner implements Closeable {
         if (lastEviction
                 .filter(at -> nanoClock.getAsLong() - at < EVICTION_REPORT)
                 .isPresent()) {
-            problems.add("rules with domainNames have reached their limit of " + LearntAddresses.MAX_LISTED
+            problems.add("rules with domainNames have reached their limit of " + DnsAnswerCache.MAX_LISTED
                     + " addresses, so the oldest ones"
                     + state.learnt().lastEvicted().map(pod -> " of pod " + pod).orElse("")
                     + " were forgotten early");

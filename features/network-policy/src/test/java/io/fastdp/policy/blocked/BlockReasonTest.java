@@ -37,7 +37,9 @@ class BlockReasonTest {
                 by, LinkIndex.NONE, Cidr.parseAddress(source), Cidr.parseAddress("10.32.0.3"), 6, 40_000, 5432, ofNode);
         return new BlockReason(
                         state::evaluator, port -> Optional.of(new NamespacedName("shop", "web-0")), Set.of(refused))
-                .text(packet);
+                .explain(packet)
+                .text()
+                .get();
     }
 
     @Test

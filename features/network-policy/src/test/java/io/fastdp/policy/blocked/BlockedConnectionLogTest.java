@@ -32,7 +32,7 @@ class BlockedConnectionLogTest {
                         port,
                         false),
                 now,
-                packet -> "because");
+                packet -> new DropExplainer.Explanation(() -> "because", Optional.empty()));
     }
 
     private void pass(long time) {

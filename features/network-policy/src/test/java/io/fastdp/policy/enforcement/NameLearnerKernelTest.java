@@ -13,7 +13,7 @@ import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.names.DnsAnswer;
-import io.fastdp.policy.names.LearntAddresses;
+import io.fastdp.policy.names.DnsAnswerCache;
 import io.fastdp.policy.names.NameSets;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -128,7 +128,7 @@ class NameLearnerKernelTest {
         assertThat(learner.problems()).isEmpty();
 
         learner.setDnsService(Set.of());
-        answer(IntStream.rangeClosed(0, LearntAddresses.MAX_LISTED)
+        answer(IntStream.rangeClosed(0, DnsAnswerCache.MAX_LISTED)
                 .<InetAddress>mapToObj(InetAddresses::fromInteger)
                 .toList());
 
@@ -136,6 +136,6 @@ class NameLearnerKernelTest {
                 .satisfiesExactly(
                         problem -> assertThat(problem).contains("no Service with the label k8s-app=kube-dns"),
                         problem -> assertThat(problem).contains("the oldest ones of pod shop/build-0"));
-        assertThat(learner.counts()).isEqualTo(new PolicyStatus.Names(LearntAddresses.MAX_LISTED, 1));
+        assertThat(learner.counts()).isEqualTo(new PolicyStatus.Names(DnsAnswerCache.MAX_LISTED, 1));
     }
 }

@@ -1,7 +1,10 @@
 package io.fastdp.kubernetes.watch;
 
 import com.google.common.hash.Hashing;
-import io.fastdp.kubernetes.watch.ObjectTable.Known;
+import io.fastdp.base.collect.LinearProbingTable;
+import io.fastdp.kubernetes.watch.ObjectSlots.Known;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +18,7 @@ final class KnownObjects {
     private static final Logger LOG = LoggerFactory.getLogger(KnownObjects.class);
 
     private final WatchListener listener;
-    private final ObjectTable known = new ObjectTable();
+    private final LinearProbingTable<ObjectName, Known> known = new LinearProbingTable<>(ObjectSlots::new);
     private int list;
 
     /** An object's uid and version are only compared, so hashes of 64 bits stand for them. That saves 120 bytes per pod. */
@@ -34,7 +37,11 @@ final class KnownObjects {
 
     /** Reports known objects that were not in the list as deleted. */
     void endList() {
-        known.missingFrom(list).forEach(this::delete);
+        List<ObjectName> missing = known.entries()
+                .filter(each -> each.getValue().list() != list)
+                .map(Map.Entry::getKey)
+                .toList();
+        missing.forEach(this::delete);
         notifyListener(WatchListener::listed);
     }
 

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * no policy lists are kept too: the log of blocked connections shows those names, and a changed policy may list them while the
  * pod still caches the answer. Times are nanoseconds of a monotonic clock. Confined to one thread.
  */
-public final class LearntAddresses {
+public final class DnsAnswerCache {
     /** The capacity for the answers that a policy lists, in addresses. */
     public static final int MAX_LISTED = 20_000;
 
@@ -90,20 +90,25 @@ public final class LearntAddresses {
     /** Records an answer that a pod has received. */
     public void learn(NamespacedName pod, DnsAnswer answer, long now) {
         long expiry = now + Comparators.min(answer.ttl(), MAX_TTL).plus(GRACE).toNanos();
+        List<NameSets> matching = setsOf(answer.names());
         for (InetAddress address : answer.addresses()) {
             Resolution resolution = new Resolution(answer.names(), address);
-            long before = remove(pod, resolution).orElse(expiry);
-            put(pod, resolution, before - expiry > 0 ? before : expiry);
+            long before = remove(pod, resolution, matching).orElse(expiry);
+            put(pod, resolution, before - expiry > 0 ? before : expiry, matching);
         }
     }
 
     private void put(NamespacedName pod, Resolution resolution, long expiry) {
+        put(pod, resolution, expiry, setsOf(resolution.names()));
+    }
+
+    /** @param matching the sets of the patterns that match the names */
+    private void put(NamespacedName pod, Resolution resolution, long expiry, List<NameSets> matching) {
         int bytes = resolution.names().stream()
                 .mapToInt(name -> BYTES_PER_STRING + name.length())
                 .sum();
         Entry<NamespacedName, Resolution, Long> entry =
                 new Entry<>(pod, resolution, expiry, 1 + bytes / BYTES_PER_WEIGHT);
-        List<NameSets> matching = setsOf(resolution);
         if (matching.isEmpty()) {
             unlisted.put(entry);
             return;
@@ -111,33 +116,38 @@ public final class LearntAddresses {
         matching.forEach(each -> each.add(resolution.address()));
         changed.addAll(matching);
         for (Entry<NamespacedName, Resolution, Long> evicted : listed.put(entry)) {
-            removeFromSets(evicted.key());
+            removeFromSets(evicted.key(), setsOf(evicted.key().names()));
             evictions++;
             lastEvicted = evicted.owner();
         }
     }
 
-    private Optional<Long> remove(NamespacedName pod, Resolution resolution) {
+    private void remove(NamespacedName pod, Resolution resolution) {
+        if (unlisted.remove(pod, resolution).isEmpty()) {
+            remove(pod, resolution, setsOf(resolution.names()));
+        }
+    }
+
+    private Optional<Long> remove(NamespacedName pod, Resolution resolution, List<NameSets> matching) {
         Optional<Long> expiry = listed.remove(pod, resolution);
         if (expiry.isEmpty()) {
             return unlisted.remove(pod, resolution);
         }
-        removeFromSets(resolution);
+        removeFromSets(resolution, matching);
         return expiry;
     }
 
-    private void removeFromSets(Resolution resolution) {
-        List<NameSets> matching = setsOf(resolution);
+    private void removeFromSets(Resolution resolution, List<NameSets> matching) {
         matching.forEach(each -> each.remove(resolution.address()));
         changed.addAll(matching);
     }
 
-    private List<NameSets> setsOf(Resolution resolution) {
-        return patternsOf(resolution).map(sets::get).filter(Objects::nonNull).toList();
+    private List<NameSets> setsOf(List<String> names) {
+        return patternsOf(names).map(sets::get).filter(Objects::nonNull).toList();
     }
 
-    private static Stream<DomainName> patternsOf(Resolution resolution) {
-        return resolution.names().stream()
+    private static Stream<DomainName> patternsOf(List<String> names) {
+        return names.stream()
                 .flatMap(name -> DomainName.matching(name).stream())
                 .distinct();
     }
@@ -187,7 +197,7 @@ public final class LearntAddresses {
                 ? known.contains(address)
                 : resolutions(pod)
                         .anyMatch(each -> each.address().equals(address)
-                                && patternsOf(each).anyMatch(pattern::equals));
+                                && patternsOf(each.names()).anyMatch(pattern::equals));
     }
 
     /** The name for which a pod was last given this address. */

@@ -1,7 +1,6 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.status;
 
 import com.google.common.collect.Iterables;
-import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.forwarding.path.FallbackReason;
@@ -18,24 +17,24 @@ import java.util.stream.Stream;
  * slower user-space overlay. The problems are shown at the top of {@code /status}, in the status report and on the web
  * status page.
  */
-final class ProblemCollector {
+public final class ProblemCollector {
     /** The maximum number of failed connections listed; a partitioned mesh has hundreds. */
     private static final int SHOWN = 3;
 
     private ProblemCollector() {}
 
     /** The reason why the agent is not ready, if there is one, and then all problems. */
-    static List<Problem> withNotReadyReason(AgentStatus status) {
+    public static List<Problem> withNotReadyReason(AgentStatus status) {
         return Stream.concat(status.health().notReadyReason().stream(), of(status).stream())
                 .toList();
     }
 
-    static List<Problem> of(AgentStatus status) {
+    public static List<Problem> of(AgentStatus status) {
         return of(status, ConnectionReport::info);
     }
 
     /** @param error chooses the text that describes a failed connection */
-    static List<Problem> of(AgentStatus status, Function<ConnectionReport, String> error) {
+    public static List<Problem> of(AgentStatus status, Function<ConnectionReport, String> error) {
         List<Problem> all = new ArrayList<>();
         unconnected(status.router().connections(), error, all);
         sleeveFallbacks(status.router().connections(), all);

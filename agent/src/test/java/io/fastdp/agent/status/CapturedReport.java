@@ -1,7 +1,5 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.status;
 
-import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.DataPathReport;
@@ -15,10 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Reads a report captured from Weave Net back into a status, so that rendering can be compared with the capture. */
-final class CapturedReport {
+public final class CapturedReport {
     private CapturedReport() {}
 
-    static String golden(String name) {
+    public static String golden(String name) {
         try (InputStream in = CapturedReport.class.getResourceAsStream("/golden/" + name + ".txt")) {
             if (in == null) {
                 throw new AssertionError("no golden file " + name);
@@ -30,13 +28,13 @@ final class CapturedReport {
     }
 
     /** The captured overview, as Weave Net prints it if its version check is off. */
-    static String overview(int node) {
+    public static String overview(int node) {
         return golden("node" + node + "-status")
                 .replaceFirst("failed to check latest version[^)]*", "version check update disabled");
     }
 
     /** The captured report as it is, without derived codes. */
-    static AgentReport report(int node) {
+    public static AgentReport report(int node) {
         try {
             return JsonField.parse(golden("node" + node + "-report").getBytes(StandardCharsets.UTF_8))
                     .as(AgentReport.class);
@@ -45,7 +43,7 @@ final class CapturedReport {
         }
     }
 
-    static AgentStatus status(int node) {
+    public static AgentStatus status(int node) {
         AgentReport report;
         try {
             report = ReportReader.parse(golden("node" + node + "-report"));
@@ -75,7 +73,7 @@ final class CapturedReport {
     }
 
     /** The same with one more peer that is held, and an MTU. */
-    static AgentStatus withHeldPeer(AgentStatus status) {
+    public static AgentStatus withHeldPeer(AgentStatus status) {
         return new StatusBuilder(status)
                 .heldPeers(List.of(new HeldPeer("00:00:00:00:00:09", "", "00:00:00:00:00:02", "172.17.0.12:6784", 180)))
                 .with(new RouterReport.PodMtu(1450, "path to b", false))

@@ -2,18 +2,18 @@ package io.fastdp.kubernetes.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Maps;
-import io.fastdp.kubernetes.watch.ObjectTable.Known;
+import io.fastdp.base.collect.LinearProbingTable;
+import io.fastdp.kubernetes.watch.ObjectSlots.Known;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class ObjectTableTest {
+class ObjectSlotsTest {
     @Test
     void behavesLikeAHashMap() {
         Random random = new Random(1);
-        ObjectTable table = new ObjectTable();
+        LinearProbingTable<ObjectName, Known> table = new LinearProbingTable<>(ObjectSlots::new);
         Map<ObjectName, Known> model = new HashMap<>();
 
         for (int step = 0; step < 20_000; step++) {
@@ -29,8 +29,6 @@ class ObjectTableTest {
             }
         }
 
-        assertThat(table.missingFrom(1))
-                .containsExactlyInAnyOrderElementsOf(
-                        Maps.filterValues(model, known -> known.list() != 1).keySet());
+        assertThat(table.entries()).containsExactlyInAnyOrderElementsOf(model.entrySet());
     }
 }

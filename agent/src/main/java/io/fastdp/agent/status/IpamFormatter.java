@@ -1,4 +1,4 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.status;
 
 import com.google.common.collect.Lists;
 import io.fastdp.diagnostics.report.IpamReport;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Formats the state of address allocation for {@code /status/ipam} and for the report. Pure. */
-final class IpamFormatter {
+public final class IpamFormatter {
     private IpamFormatter() {}
 
     /** The part of the ring that one peer owns. */
@@ -23,7 +23,7 @@ final class IpamFormatter {
     }
 
     /** One line for each peer that owns address space, this peer first, then one for each problem. */
-    static String owners(AllocatorStatus status, String self) {
+    public static String owners(AllocatorStatus status, String self) {
         StringBuilder page = new StringBuilder();
         Map<PeerName, Share> shares = shares(status);
         shares.forEach((peer, share) -> {
@@ -102,14 +102,14 @@ final class IpamFormatter {
     }
 
     /** The number of unreachable peers that own address space. */
-    static long unreachableOwners(AllocatorStatus status) {
+    public static long unreachableOwners(AllocatorStatus status) {
         return shares(status).values().stream()
                 .filter(share -> !share.known() && share.size() > 0)
                 .count();
     }
 
     /** The percentage of the range that unreachable peers own. */
-    static double unreachablePercentage(AllocatorStatus status) {
+    public static double unreachablePercentage(AllocatorStatus status) {
         return shares(status).values().stream()
                 .filter(share -> !share.known())
                 .mapToDouble(share -> percent(status, share.size()))
@@ -117,7 +117,7 @@ final class IpamFormatter {
     }
 
     /** The {@code IPAM} object of the report. */
-    static IpamReport report(AllocatorStatus status) {
+    public static IpamReport report(AllocatorStatus status) {
         AllocatorStatus.Problems troubles = status.problems();
         return new IpamReport(
                 status.paxos().map(paxos -> new IpamReport.Paxos(paxos.elector(), paxos.knownNodes(), paxos.quorum())),
@@ -135,7 +135,7 @@ final class IpamFormatter {
                 troubles.gone().stream().sorted().toList());
     }
 
-    static IpamReport.Status readiness(AllocatorStatus status) {
+    public static IpamReport.Status readiness(AllocatorStatus status) {
         boolean works = status.unavailableReason().isEmpty();
         return new IpamReport.Status(
                 works && status.pendingAllocates().isEmpty(),

@@ -1,4 +1,4 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.status.text;
 
 import com.google.common.collect.Iterators;
 import io.fastdp.agent.feature.DirectRoutingFormatter;
@@ -7,6 +7,8 @@ import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionRouting;
+import io.fastdp.agent.status.IpamFormatter;
+import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.diagnostics.report.ConnectionReport;
@@ -25,7 +27,7 @@ import java.util.Optional;
  * Renders the plain-text pages of {@code fastdp status} in Weave Net's layout, because scripts parse them by column.
  * Pure.
  */
-final class StatusText {
+public final class StatusText {
     private static final int LABEL_WIDTH = 15;
     private static final int ADDRESS_WIDTH = 21;
     private static final int STATE_WIDTH = 11;
@@ -41,7 +43,7 @@ final class StatusText {
 
     private StatusText() {}
 
-    static String overview(AgentStatus status) {
+    public static String overview(AgentStatus status) {
         RouterReport router = status.router();
         RouterReport.Settings settings = router.settings();
         StringBuilder page = new StringBuilder();
@@ -118,7 +120,7 @@ final class StatusText {
                         : notes.size() + " failed connections are harmless; for example, " + first);
     }
 
-    static String ipam(AgentStatus status) {
+    public static String ipam(AgentStatus status) {
         String self = status.router().name();
         return status.host()
                 .ipam()
@@ -126,13 +128,13 @@ final class StatusText {
                 .orElse("");
     }
 
-    static String targets(AgentStatus status) {
+    public static String targets(AgentStatus status) {
         StringBuilder page = new StringBuilder();
         status.router().targets().forEach(target -> page.append(target).append('\n'));
         return page.toString();
     }
 
-    static String connections(AgentStatus status) {
+    public static String connections(AgentStatus status) {
         StringBuilder page = new StringBuilder();
         RouterReport router = status.router();
         ConnectionRouting routing = new ConnectionRouting(status);
@@ -192,7 +194,7 @@ final class StatusText {
     }
 
     /** The text of {@code /status/peers}, one peer at a time. */
-    static Iterator<String> peers(AgentStatus status) {
+    public static Iterator<String> peers(AgentStatus status) {
         return Iterators.transform(status.router().peers().iterator(), StatusText::peer);
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * addresses, and announcements take time to get there. So a container keeps the tunnel until the {@link Digests} of the
  * peers show that they expect it. Not thread-safe.
  */
-public final class AddressPlanner {
+public final class DirectEndpointSelector {
     /** The sources of a node without an agreement, whose kernel may still be sending. */
     private record Former(ImmutableMap<InetAddress, MacAddress> sources, Duration until) {}
 
@@ -49,7 +49,7 @@ public final class AddressPlanner {
     private Set<PathId> outdated = Set.of();
 
     /** @param adopted the sources that an earlier agent has left in the kernel, by the MAC address of their node */
-    public AddressPlanner(
+    public DirectEndpointSelector(
             PeerName self,
             ContainerRanges ranges,
             Map<MacAddress, ImmutableMap<InetAddress, MacAddress>> adopted,

@@ -18,16 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class LearntAddressesTest {
+class DnsAnswerCacheTest {
     private static final NamespacedName POD = new NamespacedName("ci", "build");
     private static final NamespacedName OTHER = new NamespacedName("ci", "other");
     private static final DomainName WILDCARD = new DomainName("*.example.com");
     private static final DomainName EXACT = new DomainName("example.org");
     private static final InetAddress ADDRESS = forString("192.0.2.1");
     private static final Duration TTL = Duration.ofSeconds(30);
-    private static final long EXPIRY = TTL.plus(LearntAddresses.GRACE).toNanos();
+    private static final long EXPIRY = TTL.plus(DnsAnswerCache.GRACE).toNanos();
 
-    private LearntAddresses learnt = new LearntAddresses();
+    private DnsAnswerCache learnt = new DnsAnswerCache();
 
     @BeforeEach
     void setPatterns() {
@@ -105,7 +105,7 @@ class LearntAddressesTest {
         learnt.expire(EXPIRY, Set.of(ADDRESS));
 
         assertThat(elements(WILDCARD)).containsExactly(ADDRESS);
-        assertThat(learnt.expired(EXPIRY + LearntAddresses.GRACE.toNanos())).containsExactly(ADDRESS);
+        assertThat(learnt.expired(EXPIRY + DnsAnswerCache.GRACE.toNanos())).containsExactly(ADDRESS);
     }
 
     @Test
@@ -125,24 +125,24 @@ class LearntAddressesTest {
         learn(POD, ADDRESS, 0, "a.example.com");
         List<SetSpec> inKernel = sets(WILDCARD, EXACT);
 
-        learnt = new LearntAddresses();
+        learnt = new DnsAnswerCache();
         setPatterns();
         learnt.adopt(inKernel, 0);
 
         assertThat(sets(WILDCARD, EXACT)).isEqualTo(inKernel);
-        assertThat(learnt.expired(LearntAddresses.ADOPTED_LIFETIME.toNanos())).containsExactly(ADDRESS);
+        assertThat(learnt.expired(DnsAnswerCache.ADOPTED_LIFETIME.toNanos())).containsExactly(ADDRESS);
     }
 
     @Test
     void podThatFillsTheTableLosesOnlyItsOwnOldestAddresses() {
         learn(OTHER, ADDRESS, 0, "a.example.com");
-        for (int i = 1; i <= LearntAddresses.MAX_LISTED + 9; i++) {
+        for (int i = 1; i <= DnsAnswerCache.MAX_LISTED + 9; i++) {
             learn(POD, InetAddresses.fromInteger(i), i, i + ".example.com");
             learn(OTHER, InetAddresses.fromInteger(-i), i, i + ".unlisted.net");
         }
 
         assertThat(elements(WILDCARD))
-                .hasSize(LearntAddresses.MAX_LISTED)
+                .hasSize(DnsAnswerCache.MAX_LISTED)
                 .startsWith(InetAddresses.fromInteger(11))
                 .endsWith(ADDRESS);
         assertThat(learnt.evictions()).isEqualTo(10);

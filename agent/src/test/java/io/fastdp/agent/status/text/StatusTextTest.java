@@ -1,9 +1,10 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.status.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Joiner;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Runs the planners of three nodes. Claims and digests reach a node only when the test delivers them. */
-class AddressPlannerTest {
+class DirectEndpointSelectorTest {
     private final List<Node> nodes = List.of(new Node(0xa), new Node(0xb), new Node(0xc));
     private final Node a = nodes.get(0);
     private final Node b = nodes.get(1);
@@ -40,7 +40,7 @@ class AddressPlannerTest {
         final List<EndpointClaim> made = new ArrayList<>();
         final Map<PathId, Agreement> agreed = new HashMap<>();
         final Map<PathId, Digests> proven = new HashMap<>();
-        AddressPlanner planner;
+        DirectEndpointSelector planner;
         EndpointTable table = EndpointTable.EMPTY;
         AddressPlan plan = AddressPlan.EMPTY;
 
@@ -48,7 +48,7 @@ class AddressPlannerTest {
             name = PeerName.of(number);
             card = MacAddress.of(number << 16);
             path = new PathId(name, false);
-            planner = new AddressPlanner(name, SimulatedSegment.RANGES, Map.of(), Duration.ZERO);
+            planner = new DirectEndpointSelector(name, SimulatedSegment.RANGES, Map.of(), Duration.ZERO);
         }
 
         /** Claims a MAC address, or withdraws the claim if there are no IP addresses. */
@@ -193,7 +193,7 @@ class AddressPlannerTest {
 
     @Test
     void sourcesOutlastTheirAgreementAndTheAgent() {
-        a.planner = new AddressPlanner(a.name, SimulatedSegment.RANGES, a.plan.sources(), now);
+        a.planner = new DirectEndpointSelector(a.name, SimulatedSegment.RANGES, a.plan.sources(), now);
         a.proven.clear();
         a.agreed.remove(b.path);
         a.update();
