@@ -39,7 +39,7 @@ public final class FixedAddressFeature implements Feature<FixedAddressFeature.Se
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
     private static final String ROUTED = "the unmasqueraded fixed range";
 
-    /** @param isRouted whether packets from the range leave the cluster unmasqueraded */
+    /** The range is routed if its packets leave the cluster unmasqueraded. */
     public record Settings(Optional<Cidr> range, boolean isRouted) {}
 
     @Override

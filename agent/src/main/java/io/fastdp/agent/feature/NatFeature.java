@@ -31,7 +31,7 @@ public final class NatFeature implements Feature<NatFeature.Settings, NatStatus>
     private static final int TUNNEL_PREFIX_LENGTH = 20; // one address for each short id
     private static final Logger LOG = LoggerFactory.getLogger(NatFeature.class);
 
-    /** @param tunnelRange empty if the feature is off */
+    /** The range is empty if the feature is off. */
     public record Settings(Optional<IpPrefix> tunnelRange) {}
 
     @Override

@@ -76,7 +76,7 @@ public interface FlagReader {
         }
     }
 
-    /** @param prefix begins the error message */
+    /** Parses an IPv6 network. An error message begins with {@code prefix}. */
     static IpPrefix ipv6(String prefix, String text) throws FlagException {
         String fault = prefix + "invalid CIDR address: " + text + ", should be like fd00:32::/64";
         try {

@@ -167,7 +167,7 @@ public final class PolicyState {
         cluster.put(policy);
     }
 
-    /** @param source the policy's {@link ClusterPolicySources#line} */
+    /** Also takes the policy's {@link ClusterPolicySources#line}, which is saved for the next agent. */
     public void put(ClusterPolicy policy, String source) {
         cluster.put(policy);
         clusterPolicyLines.put(policy.name(), source);

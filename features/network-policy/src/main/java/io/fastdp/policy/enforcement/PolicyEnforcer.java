@@ -145,6 +145,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     private void policyChanged(NamespacedName name) {
         errors.changed();
         writer.changed(name);
+        invalidate(); // The metric of updates acknowledges each event of a policy, even one that changes no rule.
     }
 
     /** Removes an object. */
@@ -195,9 +196,10 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         return names;
     }
 
-    /** Replaces the list of containers on the bridge. */
+    /** Replaces the list of containers on the bridge, which arrives after each change and each periodic scan. */
     void containersChanged(List<ContainerBridgePort> all) {
         containers.listed(all);
+        invalidate(); // This periodic resync lets strict mode end connections that began while nothing was filtered.
     }
 
     /** Receives what the nodes say about fixed addresses. */

@@ -417,6 +417,11 @@ class PolicyEnforcerTest {
         sync();
 
         assertThat(connections).hasSize(3).contains(allowed, byService);
+
+        connections.add(tcp("10.32.0.9", "10.32.0.3"));
+        enforcer.containersChanged(List.of());
+        sync();
+        assertThat(connections).as("after the periodic scan").hasSize(3);
     }
 
     @Test
