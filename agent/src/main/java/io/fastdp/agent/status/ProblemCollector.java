@@ -33,7 +33,11 @@ public final class ProblemCollector {
         return of(status, ConnectionReport::info);
     }
 
-    /** @param error chooses the text that describes a failed connection */
+    /**
+     * Lists the problems in other words for failed connections.
+     *
+     * @param error chooses the text that describes a failed connection
+     */
     public static List<Problem> of(AgentStatus status, Function<ConnectionReport, String> error) {
         List<Problem> all = new ArrayList<>();
         unconnected(status.router().connections(), error, all);
