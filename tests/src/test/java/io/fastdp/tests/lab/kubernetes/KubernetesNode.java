@@ -215,7 +215,8 @@ public final class KubernetesNode implements Closeable {
         String resource = switch (event.kind()) {
             case NAMESPACE -> "namespaces";
             case POD -> "pods";
-            case POLICY -> event.name().isClusterScoped() ? "clusternetworkpolicies" : "networkpolicies";
+            case NETWORK_POLICY -> "networkpolicies";
+            case CLUSTER_POLICY -> "clusternetworkpolicies";
         };
         api.put(resource, object(JsonWriter.compact(event.object())));
     }
