@@ -14,6 +14,7 @@ import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -134,7 +135,7 @@ class MulticastDiagnosticsIT {
     }
 
     @Test
-    void secondaryNetworkIsTracedAndVerifiedWithoutItsHostsAndServices() {
+    void secondaryNetworkIsTracedAndVerifiedWithoutItsHostsAndServices() throws IOException {
         try (Lab lab = Lab.open()) {
             List<Node> nodes = List.of(lab.node(1), lab.node(2));
             List<Agent> agents = nodes.stream()
@@ -154,8 +155,10 @@ class MulticastDiagnosticsIT {
                     """).orFail();
             camera.awaitPing(viewer, agents.get(0)::log);
 
-            assertThat(run(node, 0, "trace", "camera", viewer.address(), "tcp", "80"))
-                    .doesNotContain("To do", "unclear");
+            try (ServerSocket unused = lab.inside(viewer.toString(), () -> new ServerSocket(80))) {
+                assertThat(run(node, 0, "trace", "camera", viewer.address(), "tcp", "80"))
+                        .doesNotContain("To do", "unclear");
+            }
             try (GroupMember unused = GroupMember.join(viewer, GROUP)) {
                 assertThat(run(node, 0, "trace", "camera", GROUP)).contains("viewer reached");
             }
