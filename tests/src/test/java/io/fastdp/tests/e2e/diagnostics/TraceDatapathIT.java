@@ -62,19 +62,20 @@ class TraceDatapathIT {
         String destination = ipv6 ? pair.right().ipv6() : pair.right().address();
         Node node = pair.cluster().node(1);
         Path file = node.lab().directory("captured").resolve("ipv" + (ipv6 ? 6 : 4) + ".pcapng");
+        // One round of the neighbour probes between the two pods alone makes 24 packets.
         CompletableFuture<CommandResult> capture = CompletableFuture.supplyAsync(
-                () -> node.fastdp("capture", "left", destination, "-w", file.toString(), "--packets", "24"));
+                () -> node.fastdp("capture", "left", destination, "-w", file.toString(), "--packets", "96"));
 
-        Await.until("24 packets", Lab.COMMAND_LIMIT, () -> "fewer", () -> {
+        Await.until("96 packets", Lab.COMMAND_LIMIT, () -> "fewer", () -> {
             pair.left().run("ping", "-n", "-c1", "-W1", destination);
             return capture.isDone();
         });
 
-        assertThat(capture.join().orFail().errors()).contains("24 packets in " + file);
+        assertThat(capture.join().orFail().errors()).contains("96 packets in " + file);
         assertThat(new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1))
                 .contains("left ethwe", "node01 vethwepl", "node01 vethwe-bridge", "node01 vxlan-6784", "node01 eth0");
         assertThat(Lab.shell("tcpdump -n -r " + file).orFail().output().lines())
-                .hasSize(24)
+                .hasSize(96)
                 .anyMatch(line -> line.contains(ipv6 ? "ICMP6, echo request" : "ICMP echo request"));
     }
 }
