@@ -4,7 +4,7 @@ import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.mesh.Mesh;
 
-/** An agent without its interfaces. It forwards frames, but nobody can ask it to attach a container. */
+/** The results of the first three stages. They forward frames, but serve no attachment requests. */
 public record AgentCore(NodeDevices devices, Forwarding forwarding, HostServices host) {
     public Mesh mesh() {
         return forwarding.mesh();

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class WatchStatus {
     private static final int MAX_NAMED = 10;
 
-    /** The operator is told about both kinds of policies as one list. */
+    /** The status reports both kinds of policies as one list. */
     private enum Subject {
         NAMESPACE(Kind.NAMESPACE),
         POD(Kind.POD),
