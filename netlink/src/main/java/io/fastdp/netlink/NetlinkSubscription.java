@@ -76,6 +76,11 @@ public final class NetlinkSubscription implements Closeable {
         transport.ignore(patterns);
     }
 
+    /** Also receives the events of all network namespaces that have an id in the socket's own. It needs CAP_NET_BROADCAST. */
+    public void includeOtherNamespaces() throws NetlinkException {
+        transport.setOption(NetlinkOption.LISTEN_ALL_NSID, true);
+    }
+
     /** The socket's netlink address. */
     public int portId() {
         return transport.portId();

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 
 /**
  * Builds authoritative DNS responses (A, AAAA, PTR, SOA and negative ones) from the table of container names. Confined
- * to one thread.
+ * to one thread. The path of a query avoids streams, which the agent's JIT compiler does not optimise (ADR 16).
  */
 record AuthoritativeResolver(NameTable table, DnsOptions options, ContainerAddressIndex containerAddresses) {
     private static final Pattern REVERSE = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.in-addr\\.arpa\\.");
@@ -139,13 +139,7 @@ record AuthoritativeResolver(NameTable table, DnsOptions options, ContainerAddre
             return Optional.empty();
         }
         Collections.shuffle(addresses, ThreadLocalRandom.current());
-        List<DnsRecord> records = addresses.stream()
-                .flatMap(address -> containerAddresses.of(address).stream())
-                .filter(address ->
-                        asked.type().equals(type(address)) || asked.type().equals(DnsRecordType.ANY))
-                .<DnsRecord>map(address -> new DefaultDnsRawRecord(
-                        asked.name(), type(address), options.ttl(), Unpooled.wrappedBuffer(address.getAddress())))
-                .toList();
+        List<DnsRecord> records = addressRecords(asked, addresses);
         if (!records.isEmpty()) {
             return Optional.of(query.answer(records, size));
         }
@@ -155,6 +149,19 @@ record AuthoritativeResolver(NameTable table, DnsOptions options, ContainerAddre
                 exists ? DnsResponseCode.NOERROR : DnsResponseCode.NXDOMAIN,
                 soa(isOurs ? options.domain() : name),
                 size));
+    }
+
+    private List<DnsRecord> addressRecords(DnsQuestion asked, List<Inet4Address> registered) {
+        List<DnsRecord> records = new ArrayList<>();
+        for (Inet4Address each : registered) {
+            for (InetAddress address : containerAddresses.of(each)) {
+                if (asked.type().equals(type(address)) || asked.type().equals(DnsRecordType.ANY)) {
+                    records.add(new DefaultDnsRawRecord(
+                            asked.name(), type(address), options.ttl(), Unpooled.wrappedBuffer(address.getAddress())));
+                }
+            }
+        }
+        return records;
     }
 
     private boolean isOnNetwork(Inet4Address address) {

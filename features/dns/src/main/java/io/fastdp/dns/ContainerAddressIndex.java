@@ -1,6 +1,7 @@
 package io.fastdp.dns;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
@@ -59,8 +60,8 @@ final class ContainerAddressIndex {
     boolean isVisibleTo(QuerySource client, Inet4Address address) {
         return !client.isAttached()
                 || !isClaimed(address)
-                || client.subnets().stream()
-                        .anyMatch(own -> Objects.equals(networks.get(own.address()), networks.get(address)));
+                || Iterables.any(
+                        client.subnets(), own -> Objects.equals(networks.get(own.address()), networks.get(address)));
     }
 
     @SuppressWarnings("ReferenceEquality") // tables are large, and replaced when they change

@@ -5,12 +5,14 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.PreferHeapByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
@@ -70,6 +72,8 @@ final class DnsListener implements AutoCloseable {
         server.sockets.add(server.await(new Bootstrap()
                 .group(loop)
                 .channel(NioDatagramChannel.class)
+                // The agent has no buffer pool, and a heap buffer costs much less than a new direct one.
+                .option(ChannelOption.ALLOCATOR, new PreferHeapByteBufAllocator(UnpooledByteBufAllocator.DEFAULT))
                 .handler(server.new UdpHandler())
                 .register()));
         server.sockets.add(server.await(new ServerBootstrap()

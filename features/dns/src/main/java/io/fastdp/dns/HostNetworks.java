@@ -1,5 +1,6 @@
 package io.fastdp.dns;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.InterfaceAddress;
@@ -71,11 +72,11 @@ record HostNetworks(List<InterfaceAddress> addresses, List<Cidr> local, List<Cid
     }
 
     boolean isLocal(InetAddress source) {
-        return source instanceof Inet4Address ipv4 && local.stream().anyMatch(each -> each.contains(ipv4));
+        return source instanceof Inet4Address ipv4 && Iterables.any(local, each -> each.contains(ipv4));
     }
 
     boolean isOwn(InetAddress source) {
         return source.isLoopbackAddress()
-                || addresses.stream().anyMatch(each -> each.prefix().address().equals(source));
+                || Iterables.any(addresses, each -> each.prefix().address().equals(source));
     }
 }

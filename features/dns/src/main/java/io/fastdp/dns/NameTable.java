@@ -179,9 +179,9 @@ public final class NameTable implements Gossiper {
 
     /** The entries to answer with for a name, in no order. */
     synchronized List<NameEntry> entries(String hostname) {
-        return byName.get(DomainNames.canonical(hostname)).stream()
-                .filter(this::isAnswered)
-                .toList();
+        List<NameEntry> entries = new ArrayList<>(byName.get(DomainNames.canonical(hostname)));
+        entries.removeIf(each -> !isAnswered(each));
+        return entries;
     }
 
     /** Whether a live entry has a name below this one. */

@@ -104,9 +104,8 @@ final class QueryDispatcher {
             return whenLoaded(query, LOAD_WAIT_TIMEOUT)
                     .thenCompose(isKnown -> isKnown
                             ? identify(source, query)
-                                    .thenComposeAsync(
-                                            client -> answer(new Request(Octets.of(message), query, overTcp, client)),
-                                            loop)
+                                    .thenCompose(
+                                            client -> answer(new Request(Octets.of(message), query, overTcp, client)))
                             : CompletableFuture.completedFuture(query.error(DnsResponseCode.SERVFAIL)))
                     .exceptionally(overload -> query.error(DnsResponseCode.SERVFAIL));
         });
@@ -140,11 +139,13 @@ final class QueryDispatcher {
         return due;
     }
 
+    /** Completes on the event loop. */
     private CompletableFuture<QuerySource> identify(InetAddress source, DnsQuery query) {
         boolean withSubnets = resolver.dependsOnClient(query);
-        return withSubnets || access == Access.LOCAL_RECURSION
+        CompletableFuture<QuerySource> client = withSubnets || access == Access.LOCAL_RECURSION
                 ? clients.apply(source, withSubnets)
                 : CompletableFuture.completedFuture(QuerySource.REMOTE);
+        return client.isDone() ? client : client.thenApplyAsync(found -> found, loop);
     }
 
     private CompletableFuture<byte[]> answer(Request request) {

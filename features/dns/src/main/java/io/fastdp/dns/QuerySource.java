@@ -1,8 +1,12 @@
 package io.fastdp.dns;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.ipam.address.Cidr;
 import java.net.Inet4Address;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -39,10 +43,16 @@ record QuerySource(boolean isLocal, List<Cidr> subnets, List<Cidr> exposed) {
     }
 
     private static List<Inet4Address> addresses(List<NameEntry> entries, Predicate<NameEntry> which) {
-        return entries.stream().filter(which).map(NameEntry::address).distinct().toList();
+        Set<Inet4Address> addresses = new LinkedHashSet<>();
+        for (NameEntry entry : entries) {
+            if (which.test(entry)) {
+                addresses.add(entry.address());
+            }
+        }
+        return new ArrayList<>(addresses);
     }
 
     private static boolean contains(List<Cidr> networks, Inet4Address address) {
-        return networks.stream().anyMatch(each -> each.contains(address));
+        return Iterables.any(networks, each -> each.contains(address));
     }
 }

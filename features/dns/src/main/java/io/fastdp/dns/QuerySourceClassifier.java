@@ -7,6 +7,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -29,6 +30,7 @@ final class QuerySourceClassifier implements AutoCloseable {
 
     private final NetlinkKernel kernel;
     private final DnsOptions options;
+    private final QuerySourceCache cache;
     private final ExecutorService thread = Threads.pool("fastdp-askers", 1, MAX_QUEUED);
     private volatile HostNetworks networks = HostNetworks.UNKNOWN;
 
@@ -42,6 +44,7 @@ final class QuerySourceClassifier implements AutoCloseable {
     QuerySourceClassifier(NetlinkKernel kernel, DnsOptions options) {
         this.kernel = kernel;
         this.options = options;
+        this.cache = new QuerySourceCache(kernel);
     }
 
     /**
@@ -54,9 +57,22 @@ final class QuerySourceClassifier implements AutoCloseable {
         if (known.isOwn(source) || (!withSubnets && known.isLocal(source))) {
             return CompletableFuture.completedFuture(QuerySource.LOCAL);
         }
+        Map<InetAddress, QuerySource> containersNow = cache.current();
+        QuerySource cached = containersNow.get(source);
+        if (cached != null) {
+            return CompletableFuture.completedFuture(cached);
+        }
         long arrival = System.nanoTime();
         try {
-            return CompletableFuture.supplyAsync(() -> find(source, withSubnets, arrival), thread);
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        QuerySource found = find(source, withSubnets, arrival);
+                        if (found.isAttached()) {
+                            containersNow.put(source, found);
+                        }
+                        return found;
+                    },
+                    thread);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -79,10 +95,16 @@ final class QuerySourceClassifier implements AutoCloseable {
 
     /** The host's current networks, or the last known ones if netlink fails. Blocks on netlink. */
     synchronized HostNetworks networks() {
+        cache.current(); // This is called every second, which keeps notifications from piling up between queries.
+
         try {
             if (System.nanoTime() - refreshDue >= 0
                     || !route().addresses().list().equals(networks.addresses())) {
+                HostNetworks before = networks;
                 networks = HostNetworks.read(route(), options.bridge(), options.dockerBridge());
+                if (!networks.equals(before)) {
+                    cache.clear();
+                }
                 refreshDue = System.nanoTime() + REFRESH_INTERVAL.toNanos();
             }
         } catch (NetlinkException e) {
@@ -108,6 +130,7 @@ final class QuerySourceClassifier implements AutoCloseable {
     @Override
     public synchronized void close() {
         thread.shutdownNow();
+        cache.close();
         if (route != null) {
             route.close();
         }

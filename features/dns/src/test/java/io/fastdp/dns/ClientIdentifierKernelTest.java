@@ -14,6 +14,7 @@ import io.fastdp.netlink.route.LinkSpec;
 import io.fastdp.netlink.route.Route;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,6 +96,20 @@ class ClientIdentifierKernelTest {
         container("2", "10.32.2.1/24");
 
         assertThat(identify(SOURCE).subnets()).containsExactly(Cidr.parse("10.32.2.1/24"));
+    }
+
+    @Test
+    void knownContainerIsCachedUntilAnAddressChangesInsideIt() throws IOException {
+        NetworkNamespace container = container("1", "10.32.1.1/24");
+        // The links' last notifications may still arrive.
+        assertThat(IntStream.range(0, 100))
+                .anySatisfy(any -> assertThat(identify(SOURCE)).isSameAs(identify(SOURCE)));
+
+        try (RouteNetlink inside = RouteNetlink.open(container.kernel())) {
+            address(inside, "invethwepl1", "10.32.9.1/24");
+        }
+
+        assertThat(identify(SOURCE).subnets()).contains(Cidr.parse("10.32.9.1/24"));
     }
 
     @Test
