@@ -14,6 +14,7 @@ patches:
                 args: [--min-protocol-version=2]
                 env:
                   - {name: RESTRICT_API, value: "1"}
+                  - {name: ESP_OFFLOAD, value: "1"}
                   - {name: WEAVE_PASSWORD_FILE, value: /etc/fastdp/password}
                 volumeMounts: [{name: password, mountPath: /etc/fastdp}]
             volumes: [{name: password, secret: {secretName: fastdp-password, defaultMode: 256}}]

@@ -125,6 +125,19 @@ INLINE int send_directly(struct __sk_buff *skb, const struct hop *hop) {
     return redirect(hop->out, 0);
 }
 
+INLINE int send_to_tunnel_port(struct __sk_buff *skb, const struct hop *hop) {
+    if (hop->translated && readdress(skb, hop)) return DROP;
+    count_way(skb, 0, TO_TUNNEL_PORT);
+    return redirect(hop->out, 0);
+}
+
+// Delivers a frame that has arrived at another port of the bridge.
+INLINE int cross_bridge(struct __sk_buff *skb, const struct packet *packet, const struct hop *hop) {
+    if (hop->translated && readdress(skb, hop)) return DROP;
+    skb_change_type(skb, PACKET_HOST);
+    return deliver(skb, packet, hop);
+}
+
 INLINE int encapsulate(struct __sk_buff *skb, const struct packet *packet, struct hop *hop) {
     __u64 flags = BPF_F_ADJ_ROOM_FIXED_GSO | BPF_F_ADJ_ROOM_ENCAP_L3_IPV4 | BPF_F_ADJ_ROOM_ENCAP_L4_UDP |
                   BPF_F_ADJ_ROOM_ENCAP_L2_ETH | BPF_F_ADJ_ROOM_ENCAP_L2(ETH_HLEN);
@@ -164,10 +177,18 @@ SECTION("tc") int fastdp_from_pod(struct __sk_buff *skb) {
     follow_cached(&packet, &packet.flow, skb->ifindex, SENT);
     if (hop.way == TO_TUNNEL) return encapsulate(skb, &packet, &hop);
     if (hop.way == TO_DIRECT) return send_directly(skb, &hop);
-    if (hop.way != LOCAL) return ORDINARY;
-    if (hop.translated && readdress(skb, &hop)) return DROP;
-    skb_change_type(skb, PACKET_HOST);
-    return deliver(skb, &packet, &hop);
+    if (hop.way == TO_TUNNEL_PORT) return send_to_tunnel_port(skb, &hop);
+    return hop.way == LOCAL ? cross_bridge(skb, &packet, &hop) : ORDINARY;
+}
+
+// The ingress of a tunnel port. On an encrypted path, a frame gets here only after it has been decrypted and has passed
+// the IPsec policies.
+SECTION("tc") int fastdp_from_tun(struct __sk_buff *skb) {
+    struct packet packet;
+    struct hop hop;
+    if (!parse(skb, 0, &packet) || !look_up(skb, 0, &packet, &hop) || hop.way != FROM_TUNNEL_PORT) return ORDINARY;
+    skb->mark = 0; // The host may have marked the outer packet. A veth pair would clear that too.
+    return cross_bridge(skb, &packet, &hop);
 }
 
 // Whether a packet's tunnel is the opposite of one that this node sends. The VNI holds the short ids of both ends.
@@ -230,12 +251,22 @@ INLINE int begin(struct __sk_buff *skb, int offset, const struct packet *packet,
     return !is_group && (!hop->translated || packet->flow.protocol == IPPROTO_TCP);
 }
 
-// A packet of a flow that has a hop was too large for it, or is one of several copies of a flooded frame.
-INLINE void remember(const struct hop *hop) {
+INLINE int ends_at_card(const struct hop *hop) {
+    return hop->way == TO_TUNNEL || hop->way == TO_DIRECT;
+}
+
+// A packet of a flow that has a hop was too large for it, or is one of several copies of a flooded frame. A cleartext
+// packet may also be seen twice, at a tunnel port and at the card. The card's hop is kept, because it skips more.
+INLINE void remember(struct hop *hop) {
     __u64 key = digest(&hop->arrives);
     struct hop *old = map_lookup_elem(&flows, &key);
     if (!old || old->epoch != hop->epoch || old->until + LIFETIME <= hop->until || !same_flow(&hop->arrives, &old->arrives)) {
         map_update_elem(&flows, &key, hop, BPF_ANY);
+    } else if (old->way == TO_TUNNEL_PORT && ends_at_card(hop)) {
+        hop->tunnel_port = old->tunnel_port;
+        map_update_elem(&flows, &key, hop, BPF_ANY);
+    } else if (hop->way == TO_TUNNEL_PORT && ends_at_card(old)) {
+        if (old->tunnel_port != hop->tunnel_port) old->way = AMBIGUOUS;
     } else if (old->way != hop->way || old->out != hop->out ||
                old->headers.tunnel.ip.daddr != hop->headers.tunnel.ip.daddr ||
                !same_mac(&old->headers.ethernet.to, &hop->headers.ethernet.to)) {
@@ -267,8 +298,8 @@ INLINE void learn_sent(const struct packet *packet, const struct container *send
 }
 
 // Learns the hop of a packet from another node, or of a reply from a Service. Its later packets must come from where
-// the opposite flow has lately gone in cleartext.
-INLINE void learn_received(struct hop *hop) {
+// the opposite flow has lately gone. A card's programs therefore accept nothing on an encrypted path.
+INLINE void learn_received(struct __sk_buff *skb, struct hop *hop) {
     reverse(&hop->arrives, &hop->leaves);
     struct hop *sent = find_hop(&hop->arrives);
     if (!sent || sent->epoch != hop->epoch || sent->until + MIRROR_LIFETIME + LIFETIME < hop->until ||
@@ -282,7 +313,11 @@ INLINE void learn_received(struct hop *hop) {
         hop->way = FROM_DIRECT;
         hop->sender = sent->headers.ethernet.to;
         hop->receiver = sent->headers.ethernet.from;
-    } else if (sent->way != LOCAL || !same_mac(&hop->sender, &sent->headers.ethernet.to)) {
+    } else if (!same_mac(&hop->sender, &sent->headers.ethernet.to)) {
+        return;
+    } else if (sent->way == TO_TUNNEL_PORT && skb->ingress_ifindex == hop->in) {
+        hop->way = FROM_TUNNEL_PORT;
+    } else if (sent->way != LOCAL) {
         return;
     }
     struct flow arrives;
@@ -310,11 +345,23 @@ SECTION("tc") int fastdp_to_pod(struct __sk_buff *skb) {
     if (sender)
         learn_sent(&packet, sender, &hop);
     else
-        learn_received(&hop);
+        learn_received(skb, &hop);
     return ORDINARY;
 }
 
-// The egress of a network card. ESP and sleeve teach it nothing.
+// The egress of a tunnel port. The frame has no outer header yet.
+SECTION("tc") int fastdp_to_tun(struct __sk_buff *skb) {
+    struct packet packet;
+    struct hop hop;
+    if (!(skb->mark & ESTABLISHED) || !parse(skb, 0, &packet) || !begin(skb, 0, &packet, &hop)) return ORDINARY;
+    hop.way = TO_TUNNEL_PORT;
+    hop.tunnel_port = skb->ifindex;
+    struct container *sender = map_lookup_elem(&containers, &packet.flow.from);
+    if (sender) learn_sent(&packet, sender, &hop);
+    return ORDINARY;
+}
+
+// The egress of a network card. It learns nothing from ESP, WireGuard or sleeve.
 SECTION("tc") int fastdp_to_net(struct __sk_buff *skb) {
     struct packet packet;
     struct hop hop;

@@ -74,7 +74,17 @@ struct __attribute__((aligned(8))) flow {
 };
 
 // The ways that a cached packet takes. They are also the indexes of the map totals.
-enum way { LOCAL, TO_TUNNEL, FROM_TUNNEL, TO_DIRECT, FROM_DIRECT, WAYS, AMBIGUOUS = WAYS };
+enum way {
+    LOCAL,
+    TO_TUNNEL, // The programs add and remove the VXLAN headers.
+    FROM_TUNNEL,
+    TO_DIRECT,
+    FROM_DIRECT,
+    TO_TUNNEL_PORT, // The frame passes the bridge port of the data path, which encapsulates and encrypts it.
+    FROM_TUNNEL_PORT,
+    WAYS,
+    AMBIGUOUS = WAYS
+};
 
 // What the ordinary path has done to a packet of one flow.
 struct hop {
@@ -83,6 +93,7 @@ struct hop {
     __u64 until;
     __u32 epoch;
     __u32 in, out;                      // The links on which packets must arrive and will leave.
+    __u32 tunnel_port;                  // The tunnel port through which the frame has left the bridge, if known.
     __u32 longest, longest_segment;     // The largest sizes that the ordinary path has carried.
     __u8 way, translated, any_receiver;
     struct mac sender, receiver;        // The MAC addresses with which frames must arrive.

@@ -8,6 +8,7 @@ import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.ebpf.CacheRemoval;
 import io.fastdp.ebpf.CacheStatus;
@@ -125,14 +126,17 @@ final class CacheFeature implements Feature<CacheFeature.Settings, CacheStatus> 
                     Optional.of(config.datapath().bridge()).filter(name -> hasBridge),
                     config.mesh().vxlanPort(),
                     directRange.map(range -> range.network().prefix()),
-                    () -> cleartextPeers(node.forwarding().loop().state()));
+                    () -> peers(node.forwarding().loop().state()));
         }
 
-        private Set<InetAddress> cleartextPeers(ForwardingState state) {
-            return state.links().connections().values().stream()
+        private static ConnectionCache.Peers peers(ForwardingState state) {
+            var connections = state.links().connections().values();
+            Set<InetAddress> cleartext = connections.stream()
                     .filter(connection -> !connection.isEncrypted())
                     .map(connection -> connection.link().remote())
                     .collect(Collectors.toSet());
+            return new ConnectionCache.Peers(
+                    cleartext, connections.stream().anyMatch(NeighbourConnection::isEncrypted));
         }
 
         @Override

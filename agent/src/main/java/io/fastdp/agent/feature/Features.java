@@ -21,6 +21,7 @@ public final class Features {
     public static final ImmutableList<Feature<?, ?>> ALL = ImmutableList.of(
             new DirectRoutingFeature(),
             new CacheFeature(),
+            new EspOffloadFeature(),
             new NatFeature(),
             new MulticastFeature(),
             new GuardFeature(),

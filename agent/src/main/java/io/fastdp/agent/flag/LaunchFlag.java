@@ -60,6 +60,9 @@ public enum LaunchFlag {
     REKEY_AFTER(Group.ENCRYPTION, Kind.DURATION, "TIME", "8h", """
             Replace the keys that encrypt VXLAN traffic when they reach this age. The minimum is `1s`. Keys are not
             renewed on connections to Weave Net."""),
+    ESP_OFFLOAD(Group.ENCRYPTION, """
+            Load the kernel modules `esp4_offload` and `esp6_offload`, which make encrypted TCP faster. They serve all
+            IPsec of the host, whose firewall then sees no incoming ESP packets."""),
 
     IPALLOC_RANGE(Group.ADDRESSES, Kind.TEXT, "CIDR", "10.32.0.0/12", """
             The address range from which containers get their addresses. It must be the same on all nodes. With an

@@ -14,6 +14,7 @@ import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.CacheReport;
 import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.EspOffloadReport;
 import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.direct.DirectRoutingStatus;
@@ -59,6 +60,7 @@ final class ReportBuilder {
                 host.formerIpv6(),
                 status.feature(DirectRoutingStatus.class).map(DirectRoutingFormatter::report),
                 status.feature(CacheStatus.class).map(ReportBuilder::report),
+                status.feature(EspOffloadReport.class),
                 NatFormatter.report(status),
                 status.feature(FixedStatus.class).map(FixedRangeFormatter::report),
                 status.feature(MulticastStatus.class)

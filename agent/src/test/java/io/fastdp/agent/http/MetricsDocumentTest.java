@@ -76,7 +76,14 @@ class MetricsDocumentTest {
                 new StatusBuilder(CapturedReport.withHeldPeer(CapturedReport.status(1)))
                         .with(MetricsPageTest.policies())
                         .with(new CacheStatus(
-                                CacheStatus.State.ON, Optional.empty(), 1, 0, List.of(), List.of(), CacheTraffic.NONE))
+                                CacheStatus.State.ON,
+                                Optional.empty(),
+                                1,
+                                0,
+                                List.of(),
+                                List.of(),
+                                false,
+                                CacheTraffic.NONE))
                         .with(new PasswordRotation.Status(List.of()))
                         .with(new IsolationReport(List.of()))
                         .with(new NatStatus(Optional.empty(), Map.of()))

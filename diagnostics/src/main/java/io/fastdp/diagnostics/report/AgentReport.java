@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * @param formerIpv6 networks of other prefixes that containers still use
  * @param directRouting the state of direct routing, if it is on
  * @param ebpf the state of the eBPF cache, if its flag is given
+ * @param espOffload the state of the ESP offload, if its flag is given
  * @param natTraversal the state of NAT traversal, if its flag is given
  * @param fixedRange the fixed range and its users, if there is one
  * @param multicast the state of multicast snooping, if it is on
@@ -47,6 +48,7 @@ public record AgentReport(
         @JsonMember(value = "FormerIPv6", omitEmpty = true) List<IpPrefix> formerIpv6,
         Optional<DirectRoutingReport> directRouting,
         @JsonMember("EBPF") Optional<CacheReport> ebpf,
+        @JsonMember("ESPOffload") Optional<EspOffloadReport> espOffload,
         @JsonMember("NATTraversal") Optional<NatReport> natTraversal,
         Optional<FixedRangeReport> fixedRange,
         Optional<MulticastReport> multicast,

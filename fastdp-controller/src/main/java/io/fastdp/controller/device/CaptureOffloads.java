@@ -4,9 +4,7 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.LinkFeature;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TransmitChecksum;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Configures checksum and segmentation offload on the devices from which sleeve, the user-space fallback overlay,
@@ -19,7 +17,7 @@ import java.nio.file.Path;
  * <p>Works in the calling thread's network namespace; does nothing if the devices do not exist.
  */
 public final class CaptureOffloads {
-    private static final Path RELEASE = Path.of("/proc/sys/kernel/osrelease");
+
     private static final String LARGE_DATAGRAMS = "tx-udp-segmentation";
 
     private CaptureOffloads() {}
@@ -27,7 +25,7 @@ public final class CaptureOffloads {
     /** Enables the offloads for the agent, which needs no checksums and accepts segments of up to 64 KiB. */
     public static void leaveToAgent() throws NetlinkException {
         setChecksums(true);
-        if (!describesLargeDatagrams(kernel())) {
+        if (!describesLargeDatagrams(KernelRelease.running())) {
             boolean byDatapath = ifThere(() -> LinkFeature.set(DeviceNames.SLEEVE_PORT, LARGE_DATAGRAMS, false));
             if (!byDatapath) {
                 ifThere(() -> LinkFeature.set(DeviceNames.ROUTER_PORT, LARGE_DATAGRAMS, false));
@@ -40,22 +38,11 @@ public final class CaptureOffloads {
         setChecksums(false);
     }
 
-    private static String kernel() {
-        try {
-            return Files.readString(RELEASE);
-        } catch (IOException e) {
-            return "";
-        }
-    }
-
     /**
      * Whether the kernel can pass frames that contain several datagrams (such as QUIC's). Linux before 6.2 drops them.
      */
-    static boolean describesLargeDatagrams(String kernel) {
-        String[] numbers = kernel.split("\\D+", 3);
-        return numbers.length < 3
-                || Integer.parseInt(numbers[0]) > 6
-                || (numbers[0].equals("6") && Integer.parseInt(numbers[1]) >= 2);
+    static boolean describesLargeDatagrams(Optional<KernelRelease> kernel) {
+        return kernel.map(known -> known.isAtLeast(6, 2)).orElse(true);
     }
 
     private static void setChecksums(boolean offloaded) throws NetlinkException {

@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
 public final class DeviceNames {
     /** Begins the name of every link of the agent except bridge, datapath and VXLAN ports. */
     public static final String PREFIX = "vethwe";
+
+    /** Begins the name of every port of the bridge, including those that the Docker plugin of Weave Net made. */
+    public static final String PORT_PREFIX = "vethw";
     /** The bridge's port towards the datapath, or towards the agent if there is none. */
     public static final String ROUTER_PORT = "vethwe-bridge";
     /** The other end of {@link #ROUTER_PORT}, a vport of the datapath. */

@@ -53,7 +53,7 @@ public final class KernelModules {
     }
 
     /** Built-in modules are not always listed; loading them again is harmless. */
-    private static boolean isLoaded(String module) {
+    public static boolean isLoaded(String module) {
         return Files.isDirectory(LOADED.resolve(module.replace('-', '_')));
     }
 

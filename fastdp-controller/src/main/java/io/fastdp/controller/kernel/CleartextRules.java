@@ -95,7 +95,31 @@ final class CleartextRules {
             String name = "nat-" + hook.name().toLowerCase(Locale.ROOT);
             table.natChain(HookPriority.IPSEC_NAT.chain(hook, name), natRules(hook));
         }
+        if (version == IpVersion.IPV4
+                && translations.stream()
+                        .anyMatch(each ->
+                                !each.wire().remote().equals(each.hosts().remote()))) {
+            table.chain(
+                    HookPriority.IPSEC_SOURCES.chain(NftHook.PREROUTING),
+                    plan.udpPorts().stream().map(this::restoringSource).toList());
+        }
         return table;
+    }
+
+    /**
+     * The ESP offload decrypts a packet before NAT has given it the peer's address that the IPsec policies name. NAT cannot
+     * do that afterwards, because the kernel checks the policies against the address from before NAT.
+     */
+    private NftRule restoringSource(int port) {
+        return NftRule.builder()
+                .destinationPort(UDP, port)
+                .is(PacketField.DECRYPTED, YES)
+                .writeFrom(
+                        PacketField.IPV4_SOURCE_WITH_CHECKSUMS,
+                        sources.name(),
+                        PacketField.IPV4_SOURCE,
+                        PacketField.IPV4_DESTINATION)
+                .accept();
     }
 
     private static FieldValue pair(InetAddress source, InetAddress destination) {

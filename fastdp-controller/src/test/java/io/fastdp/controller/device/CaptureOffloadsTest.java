@@ -18,6 +18,7 @@ class CaptureOffloadsTest {
         "'', true"
     })
     void largeDatagramsAreSplitOnKernelsThatCannotPassThem(String kernel, boolean describes) {
-        assertThat(CaptureOffloads.describesLargeDatagrams(kernel)).isEqualTo(describes);
+        assertThat(CaptureOffloads.describesLargeDatagrams(KernelRelease.parse(kernel)))
+                .isEqualTo(describes);
     }
 }

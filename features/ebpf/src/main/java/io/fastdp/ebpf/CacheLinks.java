@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
+import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -20,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Asks the kernel which container ports and network cards the cache may use. Not thread-safe. */
+/** Asks the kernel which container ports, tunnel ports and network cards the cache may use. Not thread-safe. */
 final class CacheLinks {
     private static final Path PACKET_SOCKETS = Path.of("/proc/thread-self/net/packet");
     private static final int INTERFACE_COLUMN = 4;
@@ -62,7 +64,22 @@ final class CacheLinks {
     /** Whether a link may be the port of a container that the agent has not listed yet. */
     boolean isBridgedVeth(LinkIndex index) {
         Link link = links.get(index);
-        return link != null && link.isOfKind("veth") && link.master().isPresent();
+        return link != null
+                && link.isOfKind("veth")
+                && link.master().isPresent()
+                && !link.name().equals(DeviceNames.ROUTER_PORT);
+    }
+
+    /** The ports through which frames leave the bridge for other nodes. */
+    Set<LinkIndex> tunnelPorts(String bridge) {
+        return links.values().stream()
+                .filter(link -> link.name().equals(DeviceNames.ROUTER_PORT) || DeviceNames.isTunnel(link))
+                .filter(link -> link.master()
+                        .map(links::get)
+                        .filter(master -> master.name().equals(bridge))
+                        .isPresent())
+                .map(Link::index)
+                .collect(Collectors.toSet());
     }
 
     boolean hasIngressFilter(LinkIndex card) throws NetlinkException {

@@ -43,6 +43,8 @@ final class CachePrograms implements Closeable {
         TO_POD,
         FROM_NET,
         TO_NET,
+        FROM_TUN,
+        TO_TUN,
         RENEW,
         CLEAR
     }

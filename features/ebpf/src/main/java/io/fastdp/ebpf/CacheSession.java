@@ -3,7 +3,6 @@ package io.fastdp.ebpf;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.ebpf.CachePrograms.Program;
-import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.bpf.Tcx.Direction;
@@ -11,7 +10,6 @@ import io.fastdp.netlink.bpf.Tcx.Hook;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -39,7 +37,8 @@ final class CacheSession {
     private final CachePrograms programs;
     private final ContainerMap map;
     private final CacheLinks links;
-    private final ManagedTable table;
+    private final MarkTables tables;
+    private final String bridge;
     private final CacheHooks hooks = new CacheHooks();
     private final Deque<LinkIndex> unchecked = new ArrayDeque<>();
     /** The ports and cards whose foreign tc filters or programs would miss cached packets. */
@@ -48,19 +47,25 @@ final class CacheSession {
     private Set<LinkIndex> ports = Set.of();
     private Set<LinkIndex> veths = Set.of();
     private Set<LinkIndex> cards = Set.of();
+    private Set<LinkIndex> tunnelPorts = Set.of();
+
+    /** The programs of tunnel ports only cost time on cleartext paths, so they wait for the first encrypted one. */
+    private boolean usesTunnelPorts;
+
     private CacheTraffic traffic = CacheTraffic.NONE;
     private long nextRenewal = System.nanoTime();
     private long nextAudit = nextRenewal;
 
-    CacheSession(CachePrograms programs, ContainerMap map, CacheLinks links, ManagedTable table) {
+    CacheSession(CachePrograms programs, ContainerMap map, CacheLinks links, MarkTables tables, String bridge) {
         this.programs = programs;
         this.map = map;
         this.links = links;
-        this.table = table;
+        this.tables = tables;
+        this.bridge = bridge;
     }
 
-    /** @param peers the addresses of the peers to which packets go in cleartext */
-    CacheStatus tick(List<Attachment> containers, Set<InetAddress> peers, boolean qdiscsChanged) throws IOException {
+    CacheStatus tick(List<Attachment> containers, ConnectionCache.Peers peers, boolean qdiscsChanged)
+            throws IOException {
         long now = System.nanoTime();
         boolean audits = now - nextAudit >= 0;
         Set<LinkIndex> portsNow = containers.stream().map(Attachment::hostIndex).collect(Collectors.toSet());
@@ -72,7 +77,8 @@ final class CacheSession {
             nextAudit = now + AUDIT_INTERVAL.toNanos();
             audit();
         }
-        Set<Link> cardsNow = links.cards(peers);
+        Set<Link> cardsNow = links.cards(peers.cleartext());
+        usesTunnelPorts |= peers.anyEncrypted();
         want(links.veths(ports), cardsNow.stream().map(Link::index).collect(Collectors.toSet()));
         if (qdiscsChanged) {
             unchecked.removeAll(cards);
@@ -87,6 +93,9 @@ final class CacheSession {
         if (now - nextRenewal >= 0) {
             nextRenewal = now + RENEWAL_INTERVAL.toNanos();
             TrackedEntries.relaxChecks();
+            if (tables.followBridgeNetfilter()) {
+                programs.clear();
+            }
             programs.renewLease();
             traffic = programs.traffic();
         }
@@ -101,6 +110,7 @@ final class CacheSession {
                         .map(Link::name)
                         .sorted()
                         .toList(),
+                usesTunnelPorts,
                 traffic);
     }
 
@@ -110,7 +120,7 @@ final class CacheSession {
     }
 
     private void audit() throws NetlinkException {
-        if (table.repair()) {
+        if (tables.repair()) {
             LOG.info("Restored the nftables rules of the eBPF cache, which another program had changed");
         }
         links.forgetRoutes();
@@ -122,6 +132,9 @@ final class CacheSession {
     private void want(Set<LinkIndex> vethsNow, Set<LinkIndex> cardsNow) {
         Sets.symmetricDifference(veths, vethsNow).forEach(unchecked::addFirst);
         Sets.difference(cardsNow, cards).forEach(unchecked::addFirst);
+        Set<LinkIndex> tunnelPortsNow = usesTunnelPorts ? links.tunnelPorts(bridge) : Set.of();
+        unchecked.addAll(Sets.difference(tunnelPortsNow, tunnelPorts));
+        tunnelPorts = tunnelPortsNow;
         veths = vethsNow;
         cards = cardsNow;
     }
@@ -152,6 +165,9 @@ final class CacheSession {
         boolean ingress = hook.direction() == Direction.INGRESS;
         if (veths.contains(hook.link())) {
             return Optional.of(programs.get(ingress ? Program.FROM_POD : Program.TO_POD));
+        }
+        if (tunnelPorts.contains(hook.link())) {
+            return Optional.of(programs.get(ingress ? Program.FROM_TUN : Program.TO_TUN));
         }
         return cards.contains(hook.link()) && !(ingress && filtered.contains(hook.link()))
                 ? Optional.of(programs.get(ingress ? Program.FROM_NET : Program.TO_NET))

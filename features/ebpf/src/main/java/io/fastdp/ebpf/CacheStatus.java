@@ -1,5 +1,6 @@
 package io.fastdp.ebpf;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +13,7 @@ import java.util.Optional;
  *     captured, or is no veth
  * @param cards the names of the network cards that have the programs
  * @param filteredCards those of them whose received packets are not cached, because they have foreign ingress filters
+ * @param servesEncrypted whether the tunnel ports have programs, which serve the encrypted paths
  */
 public record CacheStatus(
         State state,
@@ -20,6 +22,7 @@ public record CacheStatus(
         int excluded,
         List<String> cards,
         List<String> filteredCards,
+        boolean servesEncrypted,
         CacheTraffic traffic) {
 
     /** Whether the cache works, or why it does not. */
@@ -28,7 +31,7 @@ public record CacheStatus(
         STARTING,
         NO_TCX,
         NO_LINUX_BRIDGE,
-        NO_BRIDGE_NETFILTER,
+
         KERNEL_ERROR
     }
 
@@ -37,7 +40,7 @@ public record CacheStatus(
         return switch (state) {
             case ON ->
                 "on for " + containers + (containers == 1 ? " container" : " containers")
-                        + (cards.isEmpty() ? ", within this node" : ", over " + String.join(" and ", cards))
+                        + reach()
                         + (excluded == 0 ? "" : "; " + excluded + " excluded")
                         + (filteredCards.isEmpty()
                                 ? ""
@@ -46,13 +49,20 @@ public record CacheStatus(
             case STARTING -> "starting";
             case NO_TCX -> "off, because it needs Linux 6.6 or later";
             case NO_LINUX_BRIDGE -> "off, because it needs a Linux bridge; remove --no-bridged-fastdp";
-            case NO_BRIDGE_NETFILTER ->
-                "off, because it needs br_netfilter; run 'modprobe br_netfilter' and set net.bridge.bridge-nf-call-iptables=1";
+
             case KERNEL_ERROR -> "off, because of an error: " + error.orElse("unknown");
         };
     }
 
+    private String reach() {
+        List<String> paths = new ArrayList<>(cards);
+        if (servesEncrypted) {
+            paths.add("encrypted paths");
+        }
+        return paths.isEmpty() ? ", within this node" : ", over " + String.join(" and ", paths);
+    }
+
     static CacheStatus off(State state, Optional<String> error) {
-        return new CacheStatus(state, error, 0, 0, List.of(), List.of(), CacheTraffic.NONE);
+        return new CacheStatus(state, error, 0, 0, List.of(), List.of(), false, CacheTraffic.NONE);
     }
 }

@@ -18,7 +18,9 @@ public record CacheTraffic(Map<Way, PacketCount> totals, Map<DirectPath, PacketC
         TO_TUNNEL(1),
         FROM_TUNNEL(2),
         TO_DIRECT(3),
-        FROM_DIRECT(4);
+        FROM_DIRECT(4),
+        TO_TUNNEL_PORT(5),
+        FROM_TUNNEL_PORT(6);
 
         /** Its value in {@code enum way} of {@code cache.h}. */
         final int number;

@@ -7,12 +7,8 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.ebpf.CachePrograms.Program;
 import io.fastdp.ebpf.CacheStatus.State;
 import io.fastdp.firewall.table.AgentTable;
-import io.fastdp.firewall.table.ManagedTable;
-import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.Sysctl;
-import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.QdiscEvents;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -54,10 +50,17 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
      *
      * @param bridge the name of the Linux bridge; empty if the containers are ports of an openvswitch datapath
      * @param directRange the address range, if the node has direct routing
-     * @param peers the addresses of the peers to which packets go in cleartext; must not block
+     * @param peers must not block
      */
     public record Network(
-            Optional<String> bridge, int vxlanPort, Optional<IpPrefix> directRange, Supplier<Set<InetAddress>> peers) {}
+            Optional<String> bridge, int vxlanPort, Optional<IpPrefix> directRange, Supplier<Peers> peers) {}
+
+    /**
+     * The node's neighbours.
+     *
+     * @param cleartext the addresses of those to which packets go in cleartext
+     */
+    public record Peers(Set<InetAddress> cleartext, boolean anyEncrypted) {}
 
     public ConnectionCache(NetlinkKernel kernel, OpenProblems problems) {
         this.loop = new SupervisedLoop("ebpf", "The eBPF cache is off, because of an error", problems);
@@ -144,16 +147,7 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
         if (network.bridge().isEmpty()) {
             return Optional.of(State.NO_LINUX_BRIDGE);
         }
-        if (!new CacheHooks().isSupported()) {
-            return Optional.of(State.NO_TCX);
-        }
-        return hasBridgeNetfilter() ? Optional.empty() : Optional.of(State.NO_BRIDGE_NETFILTER);
-    }
-
-    private static boolean hasBridgeNetfilter() throws IOException {
-        return Sysctl.read(IpVersion.IPV4.bridgeNetfilterSysctl())
-                .filter("1"::equals)
-                .isPresent();
+        return new CacheHooks().isSupported() ? Optional.empty() : Optional.of(State.NO_TCX);
     }
 
     private void runSession(Network network) throws IOException {
@@ -161,15 +155,16 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
                 CachePrograms programs = CachePrograms.load(
                         map -> new CacheHooks().openMap(route.links().list(), map));
                 QdiscEvents qdiscs = QdiscEvents.open(kernel);
-                ManagedTable table = new ManagedTable(kernel, AgentTable.EBPF, NftFamily.INET)) {
-            table.reconcile(MarkRules.of(network.bridge().orElseThrow())); // Its rules make the kernel load conntrack.
+                MarkTables tables = new MarkTables(kernel)) {
+            String bridge = network.bridge().orElseThrow();
+            tables.install(bridge); // The rules make the kernel load conntrack.
             TrackedEntries.relaxChecks();
             ContainerMap map = new ContainerMap(programs);
-            CacheSession session = new CacheSession(programs, map, new CacheLinks(route), table);
+            CacheSession session = new CacheSession(programs, map, new CacheLinks(route), tables, bridge);
             try {
                 turnOn(new Loaded(programs, map, qdiscs), network);
                 boolean qdiscsChanged = false;
-                while (loop.nextRound() && isOn() && hasBridgeNetfilter()) {
+                while (loop.nextRound() && isOn()) {
                     status = session.tick(containers, network.peers().get(), qdiscsChanged);
                     extendEntriesIfDue();
                     qdiscsChanged = qdiscs.await(session.interval());
@@ -194,6 +189,7 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     private boolean removeLeftovers() {
         try {
             CacheRemoval.detach(kernel, loop::isStopped);
+            AgentTable.EBPF_ON_BRIDGE.remove(kernel);
             AgentTable.EBPF.remove(kernel);
             return true;
         } catch (IOException e) {

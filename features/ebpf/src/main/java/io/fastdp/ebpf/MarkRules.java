@@ -7,9 +7,11 @@ import static io.fastdp.netlink.nft.PacketField.CONNECTION_STATUS;
 import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
 
 import com.google.common.primitives.Longs;
+import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.firewall.table.AgentMark;
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
@@ -17,9 +19,10 @@ import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.PacketField;
 import java.util.List;
+import java.util.Set;
 
 /**
- * The table {@code inet fastdp-ebpf}. It marks the bridged packets of established connections that the host's rules
+ * The rules of the cache. The table {@code inet fastdp-ebpf} marks the bridged packets of established connections that the host's rules
  * have accepted, so that the programs learn from them. It also drops the notices of {@code resets.h}. Pure.
  *
  * <pre>
@@ -61,9 +64,8 @@ final class MarkRules {
                 tcp().hasAnyBit(TCP_FLAGS, u8(RST))
                         .clearConnectionMark(CONNECTION)
                         .accept(),
-                // Rules with domainNames must see every DNS answer.
-                NftRule.builder().is(PacketField.SOURCE_PORT, DNS_PORT).accept(),
-                NftRule.builder().is(PacketField.DESTINATION_PORT, DNS_PORT).accept(),
+                skipDns(PacketField.SOURCE_PORT),
+                skipDns(PacketField.DESTINATION_PORT),
                 // A DNS Service may lead to another port of its pods. UDP to a Service is never marked.
                 tcp().is(PacketField.ORIGINAL_DESTINATION_PORT, DNS_PORT).accept(),
                 tcp().setConnectionMark(CONNECTION).goOn(),
@@ -79,6 +81,37 @@ final class MarkRules {
                 .chain(NftChain.of(NOTICE), List.of(restores, NftRule.builder().drop()))
                 .chain(NftChain.of(MARK), marks)
                 .chain(HookPriority.EBPF.chain(NftHook.FORWARD), List.of(notices, selects));
+    }
+
+    /**
+     * The table {@code bridge fastdp-ebpf}, for IP versions whose bridged packets bypass the IP firewall. They meet neither
+     * conntrack nor NAT, so the programs may learn from all of them.
+     *
+     * <pre>
+     * chain forward           of such a version, and from one of the agent's ports → goto mark-established
+     * chain mark-established  a notice → drop; DNS → accept; mark as established
+     * </pre>
+     */
+    static TableContent untracked(Set<IpVersion> versions) {
+        List<NftRule> selects = versions.stream()
+                .map(version -> NftRule.builder()
+                        .is(PacketField.ETHER_TYPE, FieldValue.be16(version.etherType()))
+                        .incomingWithPrefix(DeviceNames.PORT_PREFIX)
+                        .goTo(MARK))
+                .toList();
+        List<NftRule> marks = List.of(
+                tcp().is(TCP_NUMBERS, NOTICE_NUMBERS).drop(),
+                skipDns(PacketField.SOURCE_PORT),
+                skipDns(PacketField.DESTINATION_PORT),
+                NftRule.builder().setMark(ESTABLISHED).accept());
+        return new TableContent()
+                .chain(NftChain.of(MARK), marks)
+                .chain(HookPriority.EBPF_ON_BRIDGE.chain(NftHook.FORWARD), selects);
+    }
+
+    /** Rules with domainNames must see every DNS answer. */
+    private static NftRule skipDns(PacketField port) {
+        return NftRule.builder().is(port, DNS_PORT).accept();
     }
 
     private static NftRule.Builder tcp() {

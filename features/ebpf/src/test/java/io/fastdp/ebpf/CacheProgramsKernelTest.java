@@ -49,6 +49,8 @@ class CacheProgramsKernelTest {
     private static final int PORT = 11;
     private static final int OTHER_PORT = 12;
     private static final int CARD = 13;
+    private static final int TUNNEL_PORT = 14;
+    private static final int OTHER_TUNNEL_PORT = 15;
     private static final int TUNNEL_BYTES = 50;
     private static final int FIN = 1;
     private static final int SYN = 2;
@@ -78,7 +80,8 @@ class CacheProgramsKernelTest {
                 "sh",
                 "-ec",
                 "ip link add pod index 11 type veth peer name other index 12; ip link add card index 13 address "
-                        + HERE.mac() + " type veth");
+                        + HERE.mac()
+                        + " type veth peer name cable index 20; ip link add tunnel index 14 type veth peer name second index 15");
         programs = CachePrograms.load(CachePrograms.Predecessor.NONE);
         programs.turnOn(TestFrame.VXLAN_PORT, Optional.of(IpPrefix.parse("10.32.0.0/12")));
         for (IpVersion version : IpVersion.values()) {
@@ -225,6 +228,50 @@ class CacheProgramsKernelTest {
             assertEncapsulated(run(FROM_POD, PORT, toService.bytes()), toBackend);
             assertRedirected(run(FROM_NET, CARD, toBackend.reversed().inTunnel(THERE, HERE)), reply.bytes());
             assertOrdinary(FROM_POD, PORT, toBackend.bytes());
+        });
+    }
+
+    private void learnTunnelPort(int port, TestFrame frame) throws NetlinkException {
+        learn(Program.TO_TUN, new Context(port, PORT, ESTABLISHED, 0), frame.bytes());
+        learn(
+                TO_POD,
+                new Context(PORT, TUNNEL_PORT, ESTABLISHED, 0),
+                frame.reversed().bytes());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void encryptedPathGetsNoOuterHeaderAndAcceptsNothingFromTheCard(IpVersion version) throws IOException {
+        TestFrame out = outgoing(version);
+        TestFrame back = out.reversed();
+        scenario(() -> {
+            learnTunnelPort(TUNNEL_PORT, out);
+            assertRedirected(run(FROM_POD, PORT, out.bytes()), out.bytes());
+            assertRedirected(run(Program.FROM_TUN, TUNNEL_PORT, back.bytes()), back.bytes());
+            assertOrdinary(FROM_NET, CARD, back.inTunnel(THERE, HERE));
+            assertOrdinary(
+                    FROM_NET, CARD, back.withMacs(HERE.mac(), THERE.mac()).bytes());
+            assertOrdinary(Program.FROM_TUN, OTHER_TUNNEL_PORT, back.bytes());
+            assertOrdinary(
+                    Program.FROM_TUN,
+                    TUNNEL_PORT,
+                    back.withMacs(POD_MAC, OTHER_MAC).bytes());
+        });
+    }
+
+    @Test
+    void cleartextPathSkipsTheTunnelPortUnlessItsFramesAreFlooded() throws IOException {
+        TestFrame out = outgoing(IpVersion.IPV4);
+        Context atPort = new Context(TUNNEL_PORT, PORT, ESTABLISHED, 0);
+        scenario(() -> {
+            learn(Program.TO_TUN, atPort, out.bytes());
+            learnTunnel(out, ESTABLISHED);
+            learn(Program.TO_TUN, atPort, out.withPayload(1000).bytes());
+            assertEncapsulated(run(FROM_POD, PORT, out.bytes()), out);
+            assertOrdinary(FROM_POD, PORT, out.withPayload(1000).bytes());
+
+            learnTunnelPort(OTHER_TUNNEL_PORT, out);
+            assertOrdinary(FROM_POD, PORT, out.bytes());
         });
     }
 

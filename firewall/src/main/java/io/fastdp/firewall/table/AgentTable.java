@@ -21,6 +21,7 @@ import java.util.List;
 public enum AgentTable {
     VXLAN("fastdp-vxlan", Scope.DATA_PATH, Protection.PERSISTENT_OWNER, IP, IP6),
     IPSEC("fastdp-ipsec", Scope.DATA_PATH, Protection.PERSISTENT_OWNER_OR_AUDIT, IP, IP6),
+    OFFLOAD("fastdp-offload", Scope.DATA_PATH, Protection.PERSISTENT_OWNER_OR_AUDIT, NETDEV),
     REFLECTED("fastdp-reflected", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
     PROBES("fastdp-probes", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
     SECONDARY("fastdp-secondary", Scope.ISOLATION, Protection.AUDIT, INET, BRIDGE),
@@ -35,6 +36,8 @@ public enum AgentTable {
     SOURCES("fastdp-sources", Scope.DATA_PATH, Protection.AUDIT, BRIDGE, NETDEV),
     MULTICAST("fastdp-multicast", Scope.DATA_PATH, Protection.TEMPORARY_OWNER, INET),
     EBPF("fastdp-ebpf", Scope.DATA_PATH, Protection.AUDIT, INET),
+    /** Serves the cache while bridged packets bypass the IP firewall. */
+    EBPF_ON_BRIDGE("fastdp-ebpf", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
     WIREGUARD("fastdp-wireguard", Scope.DATA_PATH, Protection.AUDIT, IP),
     HOST_RULES("fastdp", Scope.FIREWALL, Protection.AUDIT, IP, IP6),
     POLICY("fastdp-policy", Scope.FIREWALL, Protection.AUDIT, INET, BRIDGE);

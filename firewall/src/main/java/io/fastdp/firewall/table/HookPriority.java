@@ -19,6 +19,8 @@ import java.util.Locale;
  * highest, and in an undefined order if their priorities are equal. The entries of each layer are in that order.
  */
 public enum HookPriority {
+    /** Before any chain that may forward a packet. */
+    OFFLOAD(AgentTable.OFFLOAD, Layer.DEVICE_INGRESS, -20_000),
     /** Before the ingress filters of firewalls, which tunnelled packets do not meet either. */
     DIRECT_INGRESS(AgentTable.DIRECT, Layer.DEVICE_INGRESS, -10_000),
     SOURCES_ON_PORT(AgentTable.SOURCES, Layer.DEVICE_INGRESS, 0),
@@ -38,6 +40,7 @@ public enum HookPriority {
     /** The usual priority of a bridge's filter. At 0, a chain gets no packets if br_netfilter is loaded. */
     POLICY_UNROUTED(AgentTable.POLICY, Layer.BRIDGE, -200, FORWARD),
     REFLECTED(AgentTable.REFLECTED, Layer.BRIDGE, -200, FORWARD),
+    EBPF_ON_BRIDGE(AgentTable.EBPF_ON_BRIDGE, Layer.BRIDGE, 200, FORWARD),
     /** After the rules of other programs, and before br_netfilter, which ends the hook. */
     DIRECT_EXIT(AgentTable.DIRECT_ON_BRIDGE, Layer.BRIDGE, Integer.MAX_VALUE - 1, POSTROUTING),
 
@@ -47,6 +50,8 @@ public enum HookPriority {
     MULTICAST(AgentTable.MULTICAST, Layer.IP, -450, OUTPUT),
     /** After reassembly, and before conntrack and NAT. */
     WIREGUARD(AgentTable.WIREGUARD, Layer.IP, -350, PREROUTING),
+    /** After reassembly, and before conntrack. */
+    IPSEC_SOURCES(AgentTable.IPSEC, Layer.IP, -340, PREROUTING),
     /** Before conntrack. */
     ROUTED_RANGE_TRANSIT(AgentTable.ROUTED_RANGE, Layer.IP, -300, PREROUTING),
     /** The earliest priority that the kernel accepts for a NAT chain. */

@@ -77,12 +77,12 @@ class KernelNumbersTest {
                 && (one.hooks.isEmpty() || !Collections.disjoint(one.hooks, other.hooks));
     }
 
-    /** Direct routing's ingress chains are on no container's port. */
+    /** These two ingress chains are on no container's port. */
     @Test
     void samplingPrecedesTheOtherChains() {
         assertThat(HookPriority.values())
                 .filteredOn(each -> each.priority <= HookPriority.SAMPLING)
-                .containsExactly(HookPriority.DIRECT_INGRESS);
+                .containsExactly(HookPriority.OFFLOAD, HookPriority.DIRECT_INGRESS);
     }
 
     @Test

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * Immutable.
  */
 public final class PacketField {
+    private static final int IPV4_CHECKSUM_OFFSET = 10;
+
     /** One octet, {@link #IPV4} or {@link #IPV6}: the version of IP in tables of the family {@code inet}. */
     public static final PacketField IP_VERSION = meta(Nft.NFT_META_NFPROTO, 1);
 
@@ -76,6 +78,9 @@ public final class PacketField {
 
     /** Only where {@link #IP_VERSION} was compared, or in tables of the family {@code ip}. */
     public static final PacketField IPV4_SOURCE = network(12, 4);
+
+    /** Like {@link #IPV4_SOURCE}, but the only field whose change also corrects the checksums. */
+    public static final PacketField IPV4_SOURCE_WITH_CHECKSUMS = network(12, 4);
 
     public static final PacketField IPV4_DESTINATION = network(16, 4);
     public static final PacketField IPV6_SOURCE = network(8, 16);
@@ -186,7 +191,9 @@ public final class PacketField {
     /** The expression that writes the register into this header field. */
     NftExpression store() {
         Position at = position.orElseThrow(() -> new IllegalArgumentException("only header fields can be written"));
-        return NftExpression.write(at.header(), at.offset(), at.length(), 0, false);
+        boolean corrects = equals(IPV4_SOURCE_WITH_CHECKSUMS);
+        return NftExpression.write(
+                at.header(), at.offset(), at.length(), corrects ? IPV4_CHECKSUM_OFFSET : 0, corrects);
     }
 
     /** How many registers of four octets it fills. */

@@ -26,6 +26,7 @@ final class Xfrm {
     static final int XFRMA_ALG_AEAD = 18;
     static final int XFRMA_MARK = 21;
     static final int XFRMA_REPLAY_ESN_VAL = 23;
+    static final int XFRMA_OFFLOAD_DEV = 28;
     static final int XFRMA_IF_ID = 31;
 
     static final int XFRM_POLICY_ALLOW = 0;

@@ -90,6 +90,14 @@ final class XfrmCodec {
         return body;
     }
 
+    /** An outbound association with a {@code struct xfrm_user_offload}. */
+    static AttributeWriter offloadedAssociation(Association association, AeadKey key, int linkIndex) {
+        return association(association, key)
+                .bytes(
+                        Xfrm.XFRMA_OFFLOAD_DEV,
+                        new AttributeWriter().putU32(linkIndex).putU32(0).toByteBuffer());
+    }
+
     private static ByteBuffer cipher(byte[] key) {
         AttributeWriter cipher = new AttributeWriter().putBytes(CIPHER.getBytes(StandardCharsets.US_ASCII));
         zeros(cipher, ALG_NAME - cipher.length());

@@ -70,6 +70,21 @@ public final class XfrmNetlink implements Closeable {
     }
 
     /**
+     * Like {@link #add}, but asks a link to do the encryption. The kernel loads the ESP offload module of the address family
+     * for that, and encrypts in software if the link cannot.
+     *
+     * @throws NetlinkException also EINVAL, on some kernels, if that module is unavailable
+     */
+    public boolean addOffloaded(Association association, AeadKey key, int linkIndex) throws NetlinkException {
+        return socket.executeUnless(
+                Errno.EEXIST,
+                "add " + association + " with offload",
+                XFRM_MSG_NEWSA,
+                NLM_F_CREATE | NLM_F_EXCL,
+                XfrmCodec.offloadedAssociation(association, key, linkIndex));
+    }
+
+    /**
      * Deletes an association.
      *
      * @return false if there is none

@@ -119,7 +119,8 @@ class BootstrapTest {
         assertThat(root.resolve("etc/fastdp/password")).content().matches("\\w{32}\n");
         assertThat(config())
                 .contains(
-                        "--min-protocol-version=2 --isolate-subnets --restrict-api",
+                        "--min-protocol-version=2 --ebpf --isolate-subnets --restrict-api",
+                        "ESP_OFFLOAD=1",
                         "WEAVE_PASSWORD_FILE=/etc/fastdp/password");
         assertThat(bootstrap("--new").lines()).containsExactly("nothing to do");
         assertThat(bootstrap("--new", "--configuration", "nat").lines())

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.install;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.flag.LaunchFlag;
 import java.io.IOException;
@@ -11,8 +12,12 @@ import java.util.stream.Stream;
 /** The settings of a new network. The chart's {@code configurations.yaml} has their counterparts for Kubernetes. */
 enum NamedConfiguration {
     ENCRYPTED,
-    TRUSTED_LAN(LaunchFlag.DIRECT_ROUTING, LaunchFlag.EBPF),
+    TRUSTED_LAN(LaunchFlag.DIRECT_ROUTING),
     NAT(LaunchFlag.NAT_TRAVERSAL);
+
+    /** Docker makes bridged packets pass its firewall rules, so hosts get the eBPF cache in every configuration. */
+    private static final ImmutableList<LaunchFlag> COMMON = ImmutableList.of(
+            LaunchFlag.RESTRICT_API, LaunchFlag.ISOLATE_SUBNETS, LaunchFlag.ESP_OFFLOAD, LaunchFlag.EBPF);
 
     private final ImmutableList<LaunchFlag> switches;
 
@@ -29,14 +34,8 @@ enum NamedConfiguration {
     }
 
     NetworkFlags flags() {
-        Map<LaunchFlag, String> values = new EnumMap<>(Map.of(
-                LaunchFlag.MIN_PROTOCOL_VERSION,
-                "2",
-                LaunchFlag.RESTRICT_API,
-                "true",
-                LaunchFlag.ISOLATE_SUBNETS,
-                "true"));
-        switches.forEach(flag -> values.put(flag, "true"));
+        Map<LaunchFlag, String> values = new EnumMap<>(Map.of(LaunchFlag.MIN_PROTOCOL_VERSION, "2"));
+        Iterables.concat(COMMON, switches).forEach(flag -> values.put(flag, "true"));
         return new NetworkFlags(values);
     }
 }

@@ -39,6 +39,7 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
             LaunchFlag.MIN_PROTOCOL_VERSION,
             LaunchFlag.TRUSTED_SUBNETS,
             LaunchFlag.REKEY_AFTER,
+            LaunchFlag.ESP_OFFLOAD,
             LaunchFlag.DIRECT_ROUTING,
             LaunchFlag.EBPF,
             LaunchFlag.MULTICAST_SNOOPING,

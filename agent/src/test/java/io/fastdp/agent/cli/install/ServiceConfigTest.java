@@ -166,4 +166,12 @@ class ServiceConfigTest {
     private static String text(ServiceConfig config) {
         return new String(config.file().content(), UTF_8);
     }
+
+    @Test
+    void flagReplacesTheVariableOfTheOffload() throws Exception {
+        ServiceConfig installed = parse("ESP_OFFLOAD=1\n");
+
+        assertThat(text(update(installed, "--flags=--ebpf"))).contains("ESP_OFFLOAD=1");
+        assertThat(text(update(installed, "--flags=--esp-offload=false"))).doesNotContain("ESP_OFFLOAD");
+    }
 }

@@ -31,6 +31,7 @@ class LaunchFlagTest {
             docker-api TEXT "unix:///var/run/docker.sock"
             docker-bridge TEXT ""
             ebpf SWITCH "false"
+            esp-offload SWITCH "false"
             expect-npc SWITCH "false"
             fixed-range TEXT ""
             help SWITCH "false"
@@ -137,6 +138,7 @@ class LaunchFlagTest {
                         "IPALLOC_RANGE6 ipalloc-range6",
                         "DIRECT_ROUTING direct-routing",
                         "EBPF ebpf",
+                        "ESP_OFFLOAD esp-offload",
                         "ISOLATE_SUBNETS isolate-subnets",
                         "RESTRICT_API restrict-api",
                         "NEXT_PASSWORD_FILE next-password-file",

@@ -3,10 +3,8 @@ package io.fastdp.diagnostics.doctor.check;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.CacheReport;
-import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.bpf.Tcx;
-import java.util.List;
 import java.util.Optional;
 
 /** Decides what {@code fastdp doctor} notes about the flag {@code --ebpf}. The network works either way. */
@@ -31,24 +29,11 @@ final class CacheAdvice {
             return report.ebpf()
                     .filter(CacheReport::hasFailed)
                     .map(cache -> Finding.note(
-                            "the eBPF cache is " + cache.summary(), "remove that cause, or the flag --ebpf"))
-                    .or(() -> encryptedPaths(report));
+                            "the eBPF cache is " + cache.summary(), "remove that cause, or the flag --ebpf"));
         }
         return Optional.of(Finding.note(
                         "this node's containers send many packets, and each of them passes the bridge and netfilter",
                         "if no rule of the host must see every packet, start the agent with --ebpf (EBPF=1)"))
                 .filter(note -> wouldHelp);
-    }
-
-    /** Some encrypted paths are normal in a network of several sites. */
-    private static Optional<Finding> encryptedPaths(AgentReport report) {
-        List<ConnectionReport> paths = report.router().connections().stream()
-                .filter(ConnectionReport::isEstablished)
-                .toList();
-        return Optional.of(
-                        Finding.note(
-                                "the eBPF cache serves only traffic within this node, because the password encrypts all paths to other nodes",
-                                "if container traffic may cross the nodes' network unencrypted, name that network in --trusted-subnets on all nodes"))
-                .filter(note -> !paths.isEmpty() && paths.stream().allMatch(ConnectionReport::encrypted));
     }
 }

@@ -46,6 +46,7 @@ public final class Checks {
         List<Finding> notes = new ArrayList<>(NatAdvice.notes(report));
         FixedRangeAdvice.note(report).ifPresent(notes::add);
         CacheAdvice.note(report, wouldCacheHelp(devices, pods, host)).ifPresent(notes::add);
+        EspOffloadAdvice.note(report, EspOffloadAdvice::kernelLacks).ifPresent(notes::add);
         notes.addAll(SecurityAdvice.notes(report, pods));
         return notes;
     }

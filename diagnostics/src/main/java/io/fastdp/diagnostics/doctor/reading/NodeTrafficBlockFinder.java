@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.doctor.reading;
 
+import io.fastdp.controller.offload.EspOffload;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.TunnelRoute;
 import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
@@ -117,6 +118,17 @@ public final class NodeTrafficBlockFinder {
                 Optional.of("net/" + setting).filter(any -> ipsecIsOff));
     }
 
+    /** If that is unknown, the rule is reported. */
+    private static boolean isDecryptedBeforeFirewall(Path path) {
+        try {
+            return !path.device().isEmpty()
+                    && EspOffload.hasGro(path.device())
+                    && EspOffload.isPresent(IpVersion.of(path.peer()));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     private static void add(
             List<BlockingRule> to, String protocol, int port, boolean incoming, Optional<Refusal> refusal) {
         refusal.map(Refusal::name)
@@ -126,6 +138,9 @@ public final class NodeTrafficBlockFinder {
 
     private Optional<Refusal> blocked(Path path, int protocol, int port, boolean incoming) {
         Optional<Refusal> refusal = refusal(path, protocol, port, incoming);
+        if (refusal.isPresent() && protocol == ESP && incoming && isDecryptedBeforeFirewall(path)) {
+            return Optional.empty();
+        }
         Optional<Refusal> catchAll = refusal.isPresent()
                 ? refusal(path, protocol == ESP ? AH : protocol, port == 0 ? 0 : DISCARD, incoming)
                 : Optional.empty();

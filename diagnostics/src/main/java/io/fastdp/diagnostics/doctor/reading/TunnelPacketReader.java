@@ -50,6 +50,9 @@ public final class TunnelPacketReader implements Callable<Map<String, Long>> {
     private static final int MIN_FRAME = ETHERNET + 28;
     private static final int ESP = 50;
 
+    /** ESP and VXLAN count together, because the ESP offload decrypts packets before a capture sees them. */
+    private static final String COUNTER = "tunnel from ";
+
     private final List<ConnectionReport> connections;
     private final int port;
     private final long nanos;
@@ -68,7 +71,7 @@ public final class TunnelPacketReader implements Callable<Map<String, Long>> {
 
     /** The key under which packets from this connection's peer are counted. */
     public static String counter(ConnectionReport connection) {
-        return (connection.encrypted() ? "ESP from " : "VXLAN from ") + connection.host();
+        return COUNTER + connection.host();
     }
 
     @Override
@@ -163,7 +166,7 @@ public final class TunnelPacketReader implements Callable<Map<String, Long>> {
                     ? InetSocketName.toAddress(octets.getLong(ip + 8), octets.getLong(ip + 16))
                     : InetSocketName.toAddress(octets.getInt(ip + 12));
             sources.add(source);
-            arrived.merge((vxlan ? "VXLAN from " : "ESP from ") + InetAddresses.toAddrString(source), 1L, Long::sum);
+            arrived.merge(COUNTER + InetAddresses.toAddrString(source), 1L, Long::sum);
         }
     }
 }

@@ -28,12 +28,12 @@ class ConnectionCheckTest {
         assertThat(SimulatedReadings.firstAfter(node -> {
                     node.connections = List.of(
                             SimulatedReadings.overSleeve("no heartbeat arrived for 60 s (UDP blocked?)", false));
-                    node.grown.put("VXLAN from 172.17.0.12", 2L);
+                    node.grown.put("tunnel from 172.17.0.12", 2L);
                 }))
                 .contains("from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
         assertThat(SimulatedReadings.firstAfter(node -> {
                     node.troubles = List.of("UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) does not arrive here");
-                    node.grown.put("VXLAN from 172.17.0.12", 2L);
+                    node.grown.put("tunnel from 172.17.0.12", 2L);
                 }))
                 .contains("from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
     }

@@ -92,7 +92,7 @@ class RewordingTest {
         assertDiagnosis(
                 LIVE,
                 "'Problems':[{'Code':'vxlan_not_received','Text':'TEXT','Peer':'00:00:00:00:00:02'}]",
-                node -> node.grown.put("VXLAN from 172.17.0.12", 2L),
+                node -> node.grown.put("tunnel from 172.17.0.12", 2L),
                 "UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
     }
 

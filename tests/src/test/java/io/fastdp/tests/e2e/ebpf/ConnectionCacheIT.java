@@ -30,6 +30,7 @@ import io.fastdp.tests.lab.traffic.TcpStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** With {@code --ebpf}, established connections take the cache, and survive all that happens to it. */
@@ -155,7 +156,7 @@ class ConnectionCacheIT {
 
     @Test
     @Thorough
-    void connectionThatBecomesEncryptedLeavesTheCache() {
+    void connectionThatBecomesEncryptedIsNoLongerEncapsulatedByTheCache() {
         try (DirectCluster cluster = start(FLAG, OFF);
                 TcpStream stream = stream(cluster)) {
             awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
@@ -169,7 +170,7 @@ class ConnectionCacheIT {
                     TcpStream local =
                             TcpStream.open(cluster.lab(), cluster.node(1).pod("near"), cluster.pod(1))) {
                 awaitCached(local, cluster.agent(1), "local");
-                stream.awaitProgress(cluster::describe);
+                awaitCached(stream, cluster.agent(1), "to_tunnel_port", "from_tunnel_port");
                 assertThat(wire.packets()).isNotEmpty().noneMatch(CapturedPacket::inVxlan);
             }
             assertThat(CacheProbe.packets(cluster.agent(1), "to_tunnel")).isZero();
@@ -276,7 +277,7 @@ class ConnectionCacheIT {
 
     @Test
     @Thorough
-    void doctorSuggestsTheFlagToABusyNodeAndExplainsWhyItIsOff() {
+    void doctorSuggestsTheFlagToABusyNode() {
         try (DirectCluster cluster = start(FLAG + "=false", OFF)) {
             Node node = cluster.node(1);
             assertThat(node.fastdp("doctor").output()).doesNotContain(FLAG);
@@ -289,16 +290,28 @@ class ConnectionCacheIT {
                         () -> node.fastdp("doctor").output(),
                         () -> node.fastdp("doctor").output().contains("start the agent with --ebpf (EBPF=1)"));
             }
+        }
+    }
 
-            cluster.agent(1).stop();
+    @Test
+    @Thorough
+    void cacheFollowsBridgeNetfilterAndWorksWithoutIt() {
+        try (DirectCluster cluster = start(FLAG, OFF);
+                TcpStream stream = stream(cluster)) {
+            Node node = cluster.node(1);
+            BooleanSupplier hasBridgeTable =
+                    () -> node.run("nft", "list table bridge fastdp-ebpf").succeeded();
+
             node.run("sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=0").orFail();
-            cluster.relaunch(1, FLAG, OFF);
+            Await.until("the bridge's table", Lab.COMMAND_LIMIT, cluster::describe, hasBridgeTable);
+            Await.pause(Duration.ofSeconds(2)); // The metrics may still count packets of the earlier entries.
+            awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
 
-            awaitStatus(cluster.agent(1), "eBPF: off, because it needs br_netfilter");
-            assertThat(node.fastdp("doctor").output())
-                    .contains("note: the eBPF cache is off, because it needs br_netfilter");
             CacheProbe.enableBridgeNetfilter(node);
-            awaitStatus(cluster.agent(1), "eBPF: on for 1 container");
+            Await.until(
+                    "that table's removal", Lab.COMMAND_LIMIT, cluster::describe, () -> !hasBridgeTable.getAsBoolean());
+            Await.pause(Duration.ofSeconds(2));
+            awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
         }
     }
 }

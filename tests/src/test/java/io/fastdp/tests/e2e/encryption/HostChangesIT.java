@@ -17,8 +17,10 @@ import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.HostChange;
+import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.Need;
 import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.MarkedDatagrams;
 import io.fastdp.tests.lab.traffic.PayloadWatch;
 import java.io.IOException;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** With a password, no change of a host's NAT rules, addresses or routes makes a frame readable on the wire. */
 @Thorough
 @Needs(Need.PREVIOUS_RELEASE)
+@RunsIn({Configuration.OPENVSWITCH, Configuration.MAIN})
 class HostChangesIT {
     private static final String PATTERN = "5ec2e75ec2e75ec2e7";
     private static final List<HostChange> NAT_RULES = List.of(
@@ -244,6 +247,7 @@ class HostChangesIT {
     }
 
     @Test
+    @RunsIn(Configuration.OPENVSWITCH)
     void agentWithoutPasswordRemovesTheProtection() {
         try (NodePair pair = start(Lab.Underlay.IPV4, false)) {
             Cluster cluster = pair.cluster();
@@ -258,7 +262,9 @@ class HostChangesIT {
     }
 
     private static NodePair start(Lab.Underlay underlay, boolean vxlanDevices) {
-        return NodePair.of(
-                Cluster.start(Lab.open(underlay), 2, SharedPair.PASSWORD, "--no-openvswitch=" + vxlanDevices));
+        Lab lab = Lab.open(underlay);
+        // With the main configuration's ESP offload, such a card decrypts before the host's rules see a packet.
+        List.of(lab.node(1), lab.node(2)).forEach(lab::enableGro);
+        return NodePair.of(Cluster.start(lab, 2, SharedPair.PASSWORD, "--no-openvswitch=" + vxlanDevices));
     }
 }

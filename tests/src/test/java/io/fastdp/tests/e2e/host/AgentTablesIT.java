@@ -80,12 +80,13 @@ class AgentTablesIT {
                     SOURCES,
                     MULTICAST,
                     EBPF,
+                    EBPF_ON_BRIDGE,
                     SUBNETS,
                     HOST_ONLY,
                     ROUTED_RANGE,
                     HOST_RULES -> Setup.PRIMARY;
             case SECONDARY -> Setup.SECONDARY;
-            case IPSEC -> Setup.PASSWORD;
+            case IPSEC, OFFLOAD -> Setup.PASSWORD;
             case POLICY -> Setup.KUBERNETES;
             case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
             case WIREGUARD -> Setup.WIREGUARD;
@@ -110,6 +111,9 @@ class AgentTablesIT {
                     DIRECT,
                     cluster.pod(1).withDerivedIpv6(Lab.IPV6_RANGE),
                     cluster.pod(2).withDerivedIpv6(Lab.IPV6_RANGE));
+            cluster.node(1)
+                    .run("sysctl", "-eqw", "net.bridge.bridge-nf-call-ip6tables=0")
+                    .orFail();
             cluster.node(1).pod("member", "10.32.9.1/24");
             cluster.node(1).fastdp("expose", "--host-only", "192.168.77.1/24").orFail();
             GuardHooks.awaitIngress(cluster.node(1));
@@ -138,7 +142,7 @@ class AgentTablesIT {
 
     @Test
     void tablesOfEncryptionAreDefended() throws IOException {
-        try (Cluster cluster = Cluster.start(Lab.open(Lab.Underlay.IPV6), 2, SharedPair.PASSWORD)) {
+        try (Cluster cluster = Cluster.start(Lab.open(Lab.Underlay.IPV6), 2, SharedPair.PASSWORD, "--esp-offload")) {
             damageEach(Setup.PASSWORD, cluster.node(1), cluster.agent(1));
 
             assertNoTableAfter(cluster.node(1), "reset");
@@ -177,7 +181,7 @@ class AgentTablesIT {
             boolean hasTcx = new Tcx().isSupported();
             List<TableName> tables = Stream.of(AgentTable.values())
                     .filter(table -> setupOf(table) == setup && (table != AgentTable.VXLAN || hasPersistentOwners(nft)))
-                    .filter(table -> table != AgentTable.EBPF || hasTcx)
+                    .filter(table -> (table != AgentTable.EBPF && table != AgentTable.EBPF_ON_BRIDGE) || hasTcx)
                     .flatMap(table -> table.names().stream())
                     .toList();
             Map<TableName, List<String>> intact = new HashMap<>();

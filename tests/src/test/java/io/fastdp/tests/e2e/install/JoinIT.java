@@ -87,7 +87,9 @@ class JoinIT {
         // The file is not needed again, unlike in github.com/k0sproject/k0s/issues/7202.
         second.shell("rm /root/invitation; " + BOOTSTRAP + "--flags --log-level=debug");
         assertThat(second.shell("cat /etc/fastdp/fastdp.env"))
-                .contains("10.200.0.0/16 --min-protocol-version=2 --isolate-subnets --restrict-api --log-level=debug");
+                .contains(
+                        "10.200.0.0/16 --min-protocol-version=2 --ebpf --isolate-subnets --restrict-api --log-level=debug",
+                        "ESP_OFFLOAD=1");
     }
 
     private void keepTheSecret() {

@@ -83,7 +83,7 @@ final class Conversation implements AutoCloseable {
     byte[] bytes(int count) {
         byte[] bytes = new byte[count];
         random.nextBytes(bytes);
-        return bytes;
+        return WireWatch.mark(bytes);
     }
 
     // Opening

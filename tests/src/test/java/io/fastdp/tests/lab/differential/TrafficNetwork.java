@@ -55,12 +55,14 @@ final class TrafficNetwork implements AutoCloseable {
             """;
 
     private final FastPaths paths;
+    private final boolean vxlanDevices;
     private final KubernetesNode first = new KubernetesNode();
     private final List<KubernetesNode> nodes = List.of(first, new KubernetesNode(first));
     private final Map<String, TestPod> pods = new HashMap<>();
     private final Map<InetAddress, String> podNames = new HashMap<>();
 
-    TrafficNetwork(FastPaths paths) throws IOException {
+    TrafficNetwork(FastPaths paths, boolean vxlanDevices) throws IOException {
+        this.vxlanDevices = vxlanDevices;
         this.paths = paths;
     }
 
@@ -87,10 +89,9 @@ final class TrafficNetwork implements AutoCloseable {
             addPod(each, "old-" + each.node());
             addPod(each, "new-" + each.node());
         }
-        if (Environment.usesOpenvswitch()) {
-            nodes.forEach(each ->
-                    assertThat(each.node().flows()).as("openvswitch flows").isNotEmpty());
-        }
+        nodes.forEach(each -> assertThat(each.node().links().contains("datapath"))
+                .as("openvswitch")
+                .isEqualTo(!vxlanDevices));
         serveFrom("old");
         awaitPaths("old");
     }
@@ -98,6 +99,7 @@ final class TrafficNetwork implements AutoCloseable {
     private void launchAgents() {
         for (KubernetesNode each : nodes) {
             each.launch(
+                    "EXTRA_ARGS=--no-openvswitch=" + vxlanDevices,
                     "EBPF=" + paths.caches(),
                     "DIRECT_ROUTING=" + paths.routesDirectly(),
                     "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);

@@ -1,7 +1,9 @@
 package io.fastdp.tests.lab.differential;
 
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.traffic.PayloadWatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,14 +41,25 @@ public final class TrafficRecording {
         this.paths = paths;
     }
 
-    /** Runs the traffic in a new network, and checks that the fast paths have carried it. */
+    /** Like the next method, on the configuration's data path. */
     public static TrafficRecording of(Uplink uplink, FastPaths paths, long seed) throws IOException {
+        return of(uplink, paths, seed, !Environment.usesOpenvswitch());
+    }
+
+    /** Runs the traffic in a new network. The fast paths must carry it, and it must be readable on the wire only without a password. */
+    public static TrafficRecording of(Uplink uplink, FastPaths paths, long seed, boolean vxlanDevices)
+            throws IOException {
         TrafficRecording recording = new TrafficRecording(paths);
-        try (TrafficNetwork network = new TrafficNetwork(paths)) {
+        try (TrafficNetwork network = new TrafficNetwork(paths, vxlanDevices);
+                WireWatch wire = new WireWatch(network.lab())) {
             network.start(uplink);
             recording.play(network, new Random(seed));
             recording.checkCacheUse(network.filteredGreetings());
             recording.awaitPathCounters(network);
+            List<PayloadWatch.Packet> readable = wire.finish();
+            if (readable.isEmpty() != Environment.encrypts()) {
+                recording.failures.add("packets with a readable payload: " + readable);
+            }
         } finally {
             recording.conversations.values().forEach(Conversation::close);
         }
@@ -117,7 +130,8 @@ public final class TrafficRecording {
             counters.add("fastdp_direct_sent_packets_total");
         }
         if (paths.caches()) {
-            String path = paths.routesDirectly() ? "direct" : "tunnel";
+            String tunnel = Environment.encrypts() ? "tunnel_port" : "tunnel";
+            String path = paths.routesDirectly() ? "direct" : tunnel;
             counters.add("fastdp_ebpf_packets_total{path=\"to_" + path + "\"}");
             counters.add("fastdp_ebpf_packets_total{path=\"from_" + path + "\"}");
         }

@@ -1,6 +1,5 @@
 package io.fastdp.tests.lab.differential;
 
-import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 
 /** The kind of link that has a node's address. */
@@ -13,15 +12,11 @@ public enum Uplink {
     MACVLAN;
 
     /** Changes a node's {@code eth0} into this kind of uplink, and returns the uplink's name. */
-    String create(Node node) {
+    public String create(Node node) {
         return switch (this) {
             case VIRTUAL_CARD -> "eth0";
             case PHYSICAL_CARD -> {
-                Lab.shell("ethtool -K " + node.underlayPort() + " tx off tso off tx-udp-segmentation off"
-                                + " tx-udp_tnl-segmentation off tx-udp_tnl-csum-segmentation off tx-gso-list off")
-                        .orFail();
-                node.run("ethtool -K eth0 gro on rx-udp-gro-forwarding on".split(" "))
-                        .orFail();
+                node.lab().enableGro(node);
                 yield "eth0";
             }
             case BRIDGE -> stack(node, "type bridge; ip link set eth0 master up0");

@@ -1,5 +1,6 @@
 package io.fastdp.tests.lab.faultplan;
 
+import com.google.common.collect.Sets;
 import io.fastdp.tests.lab.faultplan.cluster.Feature;
 import java.util.List;
 import java.util.Set;
@@ -44,11 +45,20 @@ public record Profile(
     /** The main configuration, in which the plans also try the features that work with a password. */
     public static final Profile MAIN = new Profile(
             List.of(3),
-            Set.of(Feature.PASSWORD, Feature.RESTRICT_API, Feature.ISOLATE_SUBNETS),
+            Set.of(Feature.PASSWORD, Feature.RESTRICT_API, Feature.ISOLATE_SUBNETS, Feature.ESP_OFFLOAD, Feature.EBPF),
             List.of(Feature.MULTICAST_SNOOPING),
             List.of(Feature.MULTICAST_SNOOPING, Feature.NO_SOURCE_GUARD, Feature.NO_OPENVSWITCH, Feature.NO_FASTDP),
             true,
             OPENVSWITCH.devices());
+
+    /** The same on hosts that lack openvswitch. */
+    public static final Profile MAIN_WITH_VXLAN_DEVICES = new Profile(
+            MAIN.sizes(),
+            Sets.union(MAIN.always(), Set.of(Feature.NO_OPENVSWITCH)),
+            MAIN.optional(),
+            List.of(Feature.EBPF, Feature.MULTICAST_SNOOPING, Feature.NO_SOURCE_GUARD, Feature.NO_FASTDP),
+            true,
+            List.of("weave", "vethwe-bridge", "vethwe-x"));
 
     /** Every sixth seed deviates from the profile's usual choice. */
     boolean hasPassword(int seed) {

@@ -39,16 +39,16 @@ public enum Configuration {
             return List.of();
         }
         return setsPassword(own)
-                ? List.of("RESTRICT_API=1")
-                : List.of("RESTRICT_API=1", "WEAVE_PASSWORD_FILE=" + passwordFile(directory));
+                ? List.of("RESTRICT_API=1", "ESP_OFFLOAD=1")
+                : List.of("RESTRICT_API=1", "ESP_OFFLOAD=1", "WEAVE_PASSWORD_FILE=" + passwordFile(directory));
     }
 
     /** Like {@link #podVariables}, for an agent on a host. */
     public List<String> hostVariables(Path directory, List<String> own) {
         List<String> variables = new ArrayList<>(podVariables(directory, own));
-        // The agent refuses to isolate subnets in these modes.
+        // Neither setting works in these modes.
         if (this == MAIN && Collections.disjoint(own, List.of("--secondary", "--no-bridged-fastdp"))) {
-            variables.add("ISOLATE_SUBNETS=1");
+            variables.addAll(List.of("ISOLATE_SUBNETS=1", "EBPF=1"));
         }
         return variables;
     }
@@ -59,6 +59,7 @@ public enum Configuration {
         flags().forEach(flag -> entries.add("{name: EXTRA_ARGS, value: '" + flag + "'}"));
         if (this == MAIN) {
             entries.add("{name: RESTRICT_API, value: '1'}");
+            entries.add("{name: ESP_OFFLOAD, value: '1'}");
             if (!setsPassword(own)) {
                 entries.add("{name: WEAVE_PASSWORD, value: " + PASSWORD + "}");
             }

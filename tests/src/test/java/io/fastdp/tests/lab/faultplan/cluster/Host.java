@@ -73,6 +73,16 @@ public final class Host {
                 .orFail();
         node.enableForwarding();
         cluster.underlay().plugIn(this);
+        if (features.contains(Feature.ESP_OFFLOAD)) {
+            cluster.lab().enableGro(node);
+        }
+        if (features.contains(Feature.EBPF)) {
+            // The cache has other rules on a host without br_netfilter.
+            shell(
+                            "modprobe -q br_netfilter; for tables in iptables ip6tables; do sysctl -qw net.bridge.bridge-nf-call-$tables=%d; done"
+                                    .formatted(number == 2 ? 0 : 1))
+                    .orFail();
+        }
         if (has(Feature.PASSWORD)) {
             cluster.wire().attach(this);
         }

@@ -39,6 +39,7 @@ public final class Checker {
         await(new ValidInvitation(cluster));
         await(new FullMesh(cluster));
         await(found -> cluster.traffic().connectAll());
+        await(new CachedEncryption(cluster));
         // Waiting cannot undo these two.
         new CleanLogs(cluster).check(cluster.violations());
         cluster.traffic().checkLoss(cluster.violations());

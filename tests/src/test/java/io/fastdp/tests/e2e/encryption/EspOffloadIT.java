@@ -1,0 +1,255 @@
+package io.fastdp.tests.e2e.encryption;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ObjectArrays;
+import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Cluster;
+import io.fastdp.tests.lab.DoctorRuns;
+import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.NodePair;
+import io.fastdp.tests.lab.SharedPair;
+import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.differential.Uplink;
+import io.fastdp.tests.lab.faults.UnloadedKernelModule;
+import io.fastdp.tests.lab.run.AlsoOnKernel;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
+import io.fastdp.tests.lab.traffic.CapturedPacket;
+import io.fastdp.tests.lab.traffic.PacketCapture;
+import io.fastdp.tests.lab.traffic.PayloadWatch;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With {@code --esp-offload}, the kernel passes batches of segments through IPsec, unless the host forbids the modules. */
+@OnKernel(LabKernel.FULL_GUEST)
+@AlsoOnKernel(LabKernel.NEWEST)
+class EspOffloadIT {
+    private static final String FLAG = "--esp-offload";
+    private static final Path BLACKLIST = Path.of("/etc/modprobe.d/fastdp-test-offload.conf");
+    private static final String TEXT = "a container's secret";
+
+    @BeforeEach
+    @AfterEach
+    void unload() throws IOException {
+        Environment.requireOwnKernel();
+        SharedPair.Network.close();
+        Files.deleteIfExists(BLACKLIST);
+        UnloadedKernelModule.unload("esp4_offload", "esp6_offload");
+    }
+
+    private static NodePair start(Lab.Underlay underlay, String... flags) {
+        Lab lab = Lab.open(underlay);
+        List.of(lab.node(1), lab.node(2)).forEach(lab::enableGro);
+        return NodePair.of(Cluster.start(lab, 2, ObjectArrays.concat(SharedPair.PASSWORD, flags)));
+    }
+
+    @Test
+    void receiverDecryptsBeforeItsFirewall() throws IOException {
+        checkOffload(Lab.Underlay.IPV4, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"IPV4, true", "IPV6, false", "IPV6, true"})
+    @Thorough
+    void offloadServesEachDataPathAndUnderlay(Lab.Underlay underlay, boolean vxlanDevices) throws IOException {
+        checkOffload(underlay, vxlanDevices);
+    }
+
+    private static void checkOffload(Lab.Underlay underlay, boolean vxlanDevices) throws IOException {
+        try (NodePair pair = start(underlay, FLAG, "--ebpf", "--no-openvswitch=" + vxlanDevices);
+                PayloadWatch wire = PayloadWatch.on(pair.cluster().node(1), TEXT.getBytes(US_ASCII))) {
+            Node receiver = pair.cluster().node(2);
+            assertThat(pair.cluster().agent(1).http("/status").output())
+                    .contains("ESPOffload: on, with esp4_offload and esp6_offload");
+            receiver.run(
+                            "nft",
+                            "table inet host { chain c { type filter hook prerouting priority -500; meta l4proto esp counter; }; }")
+                    .orFail();
+
+            transferAwkwardSizes(pair);
+
+            assertThat(wire.take()).isEmpty();
+            assertThat(receiver.run("nft", "list table inet host").output()).contains("packets 0 ");
+            assertThat(receiver.xfrmErrors("XfrmInStateSeqError"))
+                    .as("repeated sequence numbers")
+                    .isZero();
+            assertThat(receiver.xfrmErrors("XfrmInStateProtoError"))
+                    .as("damaged packets")
+                    .isZero();
+            assertThat(pair.cluster().agent(1).connections()).containsPattern("encrypted +fastdp");
+            assertThat(receiver.run("ip", "xfrm", "state").output()).doesNotContain("src 127.0.0.1", "src ::1");
+        }
+    }
+
+    /** The sizes cover each length of ESP's padding, and batches whose last segment has only a few bytes. */
+    private static void transferAwkwardSizes(NodePair pair) throws IOException {
+        Lab lab = pair.cluster().lab();
+        int segment = pair.left().mtu() - 52;
+        byte[] data = TEXT.repeat(2000).getBytes(US_ASCII);
+        try (ServerSocket listener = lab.inside(pair.right().toString(), () -> new ServerSocket(0));
+                Socket client = lab.inside(
+                        pair.left().toString(), () -> new Socket(pair.right().address(), listener.getLocalPort()));
+                Socket server = listener.accept()) {
+            client.setTcpNoDelay(true);
+            server.setSoTimeout((int) Lab.COMMAND_LIMIT.toMillis());
+            for (int segments : List.of(0, 1, 2, 20)) {
+                for (int size = segments * segment; size < segments * segment + 60; size++) {
+                    client.getOutputStream().write(data, 0, size);
+                    assertThat(server.getInputStream().readNBytes(size)).isEqualTo(Arrays.copyOf(data, size));
+                }
+            }
+        }
+    }
+
+    @Test
+    @Thorough
+    void doctorSuggestsTheFlagAndABlacklistOverridesIt() throws IOException {
+        try (NodePair pair = start(Lab.Underlay.IPV4)) {
+            Cluster cluster = pair.cluster();
+            assertThat(cluster.node(1).fastdp("doctor").output()).contains("start the agent with --esp-offload");
+
+            Files.writeString(BLACKLIST, "blacklist esp4_offload\ninstall esp6_offload /bin/false\n");
+            assertThat(restartWithFlag(pair))
+                    .contains("ESPOffload: off, because its kernel modules are missing or blacklisted");
+
+            Files.writeString(BLACKLIST, "blacklist esp4_offload\n");
+            assertThat(restartWithFlag(pair)).contains("ESPOffload: on, with esp6_offload");
+            assertThat(cluster.node(1).fastdp("doctor").output()).contains("esp4_offload is not loaded", "blacklists");
+
+            Files.delete(BLACKLIST);
+            assertThat(restartWithFlag(pair)).contains("ESPOffload: on, with esp4_offload");
+            assertThat(cluster.node(1).fastdp("doctor").output()).doesNotContain("offload");
+        }
+    }
+
+    /** Returns the status of the new agent, once it has carried traffic. */
+    private static String restartWithFlag(NodePair pair) throws IOException {
+        pair.cluster().agent(1).stop();
+        Agent agent = pair.cluster().relaunchWith(1, SharedPair.PASSWORD, FLAG);
+        agent.awaitEstablished("fastdp", 1);
+        transferAwkwardSizes(pair);
+        return agent.http("/status").output();
+    }
+
+    /** The card shows decrypted packets, and a rule against ESP has no effect. Neither is a fault of the path. */
+    @Test
+    @Thorough
+    void diagnosticsAgreeWithTheTraffic() throws IOException {
+        try (NodePair pair = start(Lab.Underlay.IPV4, FLAG, "--ebpf")) {
+            Node node = pair.cluster().node(1);
+            pair.cluster()
+                    .node(2)
+                    .run("iptables", "-A", "INPUT", "-p", "esp", "-j", "DROP")
+                    .orFail();
+            transferAwkwardSizes(pair);
+
+            node.fastdp("verify").orFail();
+            assertThat(node.fastdp("trace", pair.left().address(), pair.right().address())
+                            .orFail()
+                            .output())
+                    .contains("VXLAN, encrypted")
+                    .doesNotContain("stops");
+            assertThat(DoctorRuns.faults(node.fastdp("doctor"))).isEmpty();
+
+            Lab.shell(
+                            "tc -n node01 qdisc add dev eth0 ingress && tc -n node01 filter add dev eth0 ingress protocol ip u32 match ip dport 6784 0xffff action drop")
+                    .orFail();
+            Supplier<String> doctor = () -> node.fastdp("doctor").output();
+            Await.until(
+                    "the doctor's finding",
+                    Lab.COMMAND_LIMIT,
+                    doctor,
+                    () -> doctor.get().contains("reaches this host but is dropped here"));
+        }
+    }
+
+    @ParameterizedTest(name = "offload: {0}")
+    @ValueSource(booleans = {false, true})
+    @Thorough
+    void peerBehindADestinationNatRuleStaysInTheKernel(boolean offloads) {
+        try (Lab lab = Lab.open()) {
+            List.of(lab.node(1), lab.node(2)).forEach(lab::enableGro);
+            String alias = "172.17.0.99";
+            lab.node(1)
+                    .run(
+                            "iptables",
+                            "-t",
+                            "nat",
+                            "-A",
+                            "OUTPUT",
+                            "-d",
+                            alias,
+                            "-j",
+                            "DNAT",
+                            "--to",
+                            lab.node(2).address())
+                    .orFail();
+            String[] flags = {SharedPair.PASSWORD, FLAG + "=" + offloads, "--no-discovery"};
+
+            List<Agent> agents = List.of(
+                    lab.node(2).launch(List.of(), flags),
+                    lab.node(1).launch(List.of(), ObjectArrays.concat(flags, alias)));
+
+            agents.forEach(agent -> agent.awaitEstablished("fastdp", 1));
+            lab.node(1).pod("left").awaitPing(lab.node(2).pod("right"), agents.get(1)::log);
+            assertThat(agents.get(1).connections()).contains(alias);
+        }
+    }
+
+    /** The peer's neighbour entry stands for a guest that has claimed the host's address by ARP. */
+    @ParameterizedTest
+    @EnumSource(names = {"PHYSICAL_CARD", "BRIDGE", "MACVLAN"})
+    @Thorough
+    void guestOnTheHostsCardGetsNoDecryptedFrames(Uplink uplink) {
+        Lab lab = Lab.open();
+        Node host = lab.node(2);
+        lab.enableGro(host);
+        String device = uplink.create(host);
+        host.run("ip", "link", "set", device, "address", "02:00:00:00:00:77").orFail();
+        try (NodePair pair = NodePair.of(Cluster.start(lab, 2, SharedPair.PASSWORD, FLAG))) {
+            pair.left().awaitPing(pair.right(), pair.cluster()::logs);
+            TestPod guest = TestPod.create(lab, "guest", "172.17.0.66/16");
+            String mac = "02:00:00:00:00:66";
+            Lab.ip(
+                    uplink == Uplink.BRIDGE
+                            ? "-n %s link add port master up0 up type veth peer name ethwe address %s netns guest"
+                            : "-n %s link add ethwe link eth0 address %s netns guest type macvlan mode bridge",
+                    host.name(),
+                    mac);
+            Lab.ip("-n guest address add %s dev ethwe", guest.cidr());
+            Lab.ip("-n guest link set ethwe up");
+            pair.cluster().agents().forEach(Agent::kill);
+            lab.node(1)
+                    .run("ip", "neighbour", "replace", host.address(), "lladdr", mac, "dev", "eth0")
+                    .orFail();
+
+            try (PacketCapture received = PacketCapture.in(guest)) {
+                assertThat(pair.left().reaches(pair.right())).isFalse();
+                assertThat(received.packets()).noneMatch(CapturedPacket::inVxlan);
+
+                host.run("nft", "delete table netdev fastdp-offload").orFail();
+                assertThat(pair.left().reaches(pair.right())).isFalse();
+                received.await("a decrypted frame without the table", CapturedPacket::inVxlan);
+            }
+        }
+    }
+}
