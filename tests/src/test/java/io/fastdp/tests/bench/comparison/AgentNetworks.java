@@ -7,6 +7,7 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
+import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.run.Need;
 import java.nio.file.Path;
@@ -20,6 +21,9 @@ import java.util.List;
 final class AgentNetworks {
 
     static final String EBPF = "--ebpf";
+
+    /** ESP adds up to 37 bytes. */
+    private static final int ENCRYPTED_MTU = StaticNetworks.VXLAN_MTU - 40;
 
     private static final String CNI_ADD = """
             echo '{"cniVersion": "1.0.0", "name": "weave", "type": "weave-net", "hairpinMode": true}' |
@@ -40,7 +44,16 @@ final class AgentNetworks {
         return new Ends(one.pod("member-" + one, "10.32.9.1/24"), two.pod("member-" + two, "10.32.9.2/24"));
     }
 
+    /** Forwards with openvswitch and a password. */
+    static Ends encrypted(Path program, Node one, Node two, String... flags) {
+        return connect(launch(program, List.of(one, two), SharedPair.PASSWORD, flags), one, two, ENCRYPTED_MTU);
+    }
+
     private static Ends connect(List<Agent> agents, Node one, Node two) {
+        return connect(agents, one, two, StaticNetworks.VXLAN_MTU);
+    }
+
+    private static Ends connect(List<Agent> agents, Node one, Node two, int mtu) {
         Ends pods = new Ends(addPod(one), addPod(two));
         agents.forEach(agent -> agent.awaitEstablished("fastdp", 1));
         // The agents raise the MTU after they have probed the path.
@@ -49,7 +62,7 @@ final class AgentNetworks {
                     "the MTU of a VXLAN tunnel in " + pod,
                     Lab.COMMAND_LIMIT,
                     () -> "its MTU is " + pod.mtu(),
-                    () -> pod.mtu() >= StaticNetworks.VXLAN_MTU);
+                    () -> pod.mtu() >= mtu);
         }
         return pods;
     }
@@ -112,10 +125,13 @@ final class AgentNetworks {
         }
         agents.forEach(Agent::awaitReady);
         if (List.of(flags).contains(EBPF)) {
-            agents.forEach(agent -> Await.until(
-                    "the eBPF cache", Lab.COMMAND_LIMIT, agent::log, () -> agent.metric("fastdp_ebpf_active") == 1));
+            agents.forEach(AgentNetworks::awaitCache);
         }
         return agents;
+    }
+
+    static void awaitCache(Agent agent) {
+        Await.until("the eBPF cache", Lab.COMMAND_LIMIT, agent::log, () -> agent.metric("fastdp_ebpf_active") == 1);
     }
 
     private static TestPod addPod(Node node) {

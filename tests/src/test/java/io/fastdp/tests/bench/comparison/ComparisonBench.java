@@ -10,8 +10,6 @@ import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +37,7 @@ class ComparisonBench {
             selection.candidates().forEach(candidate -> paths.put(candidate, nodes.connect(candidate)));
             nodes.awaitGuardHooks();
             for (Measure measure : selection.measures()) {
-                nodes.setTunnelOffload(measure.tunnelOffload());
+                lab.nodes().forEach(measure::prepareCard);
                 results.put(measure, sampleInTurns(measure, traffic));
                 record(measure, results.get(measure));
             }
@@ -67,25 +65,12 @@ class ComparisonBench {
         return new BarChart("Traffic between containers on two nodes", panels, notes);
     }
 
-    /** The order rotates and changes direction, so that no candidate always runs first or after the same other one. */
     private Map<Candidate, Samples> sampleInTurns(Measure measure, Traffic traffic) throws IOException {
-        Map<Candidate, List<Double>> values = new EnumMap<>(Candidate.class);
-        for (int round = -WARM_UP_ROUNDS; round < selection.rounds(measure); round++) {
-            List<Candidate> order = new ArrayList<>(paths.keySet());
-            Collections.rotate(order, round / 2);
-            if (round % 2 != 0) {
-                Collections.reverse(order);
-            }
-            for (Candidate candidate : order) {
-                double value = measure.sample(traffic, paths.get(candidate));
-                if (round >= 0) {
-                    values.computeIfAbsent(candidate, any -> new ArrayList<>()).add(value);
-                }
-            }
-        }
-        Map<Candidate, Samples> results = new EnumMap<>(Candidate.class);
-        values.forEach((candidate, all) -> results.put(candidate, new Samples(all)));
-        return results;
+        return Rounds.sample(
+                paths.keySet(),
+                WARM_UP_ROUNDS,
+                selection.rounds(measure),
+                candidate -> measure.sample(traffic, paths.get(candidate)));
     }
 
     private static void record(Measure measure, Map<Candidate, Samples> results) {
@@ -93,11 +78,10 @@ class ComparisonBench {
         results.forEach((candidate, samples) ->
                 Figures.record(Subject.COMPARISON, prefix + candidate.label(), samples.median(), measure.unit()));
         for (Ratio ratio : Ratio.among(results.keySet())) {
-            Samples percent = ratio.percent(results);
+
             String what = prefix + ratio.candidate().label() + " / "
                     + ratio.reference().label();
-            Figures.recordPercent(
-                    Subject.COMPARISON, what, percent.median(), percent.confidence(), ratio.goal(measure));
+            Rounds.recordRatio(what, ratio.percent(results), ratio.goal(measure));
         }
     }
 

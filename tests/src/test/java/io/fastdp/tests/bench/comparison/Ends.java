@@ -2,6 +2,7 @@ package io.fastdp.tests.bench.comparison;
 
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import java.util.List;
 
 /**
  * The two network namespaces between which traffic is measured.
@@ -20,6 +21,13 @@ record Ends(TestPod client, TestPod server, String dialled) {
         KubernetesNodes.addRules(
                 node, "*nat\n-A PREROUTING -d %s -j DNAT --to-destination %s\nCOMMIT\n".formatted(service, dialled));
         return new Ends(client, server, service);
+    }
+
+    /** The machine's default may be BBR, whose pacing sets the rate of a short stream. Every kernel offers Reno. */
+    void useReno() {
+        for (TestPod end : List.of(client, server)) {
+            end.run("sysctl", "-qw", "net.ipv4.tcp_congestion_control=reno").orFail();
+        }
     }
 
     /** The nodes themselves, with their addresses on the underlay. */

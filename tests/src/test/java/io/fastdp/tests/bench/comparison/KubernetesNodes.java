@@ -3,12 +3,12 @@ package io.fastdp.tests.bench.comparison;
 import io.fastdp.tests.lab.GuardHooks;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
-import io.fastdp.tests.lab.TestPod;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * The nodes of all compared networks. Each has what a Kubernetes node has before a network is installed: it forwards
@@ -52,11 +52,16 @@ final class KubernetesNodes {
             return new Pair(one, two, Ends.ofNodes(one, two), network.build(one, two));
         });
         Ends ends = candidate.isBetweenNodes() ? pair.nodes() : pair.pods();
-        // The machine's default may be BBR, whose pacing sets the rate of a short stream. Every kernel offers Reno.
-        for (TestPod end : List.of(ends.client(), ends.server())) {
-            end.run("sysctl", "-qw", "net.ipv4.tcp_congestion_control=reno").orFail();
-        }
+        ends.useReno();
         return candidate.usesService() ? ends.behindService(pair.first()) : ends;
+    }
+
+    /** Builds a network that is no {@link Candidate} between two new nodes. */
+    Ends connect(BiFunction<Node, Node, Ends> network) {
+        Ends pods = network.apply(addNode(), addNode());
+        pods.client().awaitPing(pods.server(), () -> "the network carries no traffic");
+        pods.useReno();
+        return pods;
     }
 
     /** Waits until the source guard of each node is at the hook that its network is meant to measure. */
@@ -64,14 +69,6 @@ final class KubernetesNodes {
         nodes.forEach(GuardHooks::awaitIngress);
         Optional.ofNullable(pairs.get(Network.GUARDED_AT_BRIDGE))
                 .ifPresent(pair -> List.of(pair.first(), pair.second()).forEach(GuardHooks::holdAtBridge));
-    }
-
-    void setTunnelOffload(boolean enabled) {
-        String state = enabled ? "on" : "off";
-        for (Node node : nodes) {
-            node.run("ethtool", "-K", "eth0", "tx-udp_tnl-segmentation", state, "tx-udp_tnl-csum-segmentation", state)
-                    .orFail();
-        }
     }
 
     /** Appends rules that have the format of {@code iptables-save}. */

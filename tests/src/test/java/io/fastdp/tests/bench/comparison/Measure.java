@@ -1,5 +1,6 @@
 package io.fastdp.tests.bench.comparison;
 
+import io.fastdp.tests.lab.Node;
 import java.io.IOException;
 
 /** What is measured on each {@link Candidate}, in the chart's order. */
@@ -45,9 +46,11 @@ enum Measure {
         return "%s, in %s (%s is better)".formatted(label, unit, higherIsBetter ? "higher" : "lower");
     }
 
-    /** Whether the nodes' network cards accept large VXLAN packets, which the kernel must otherwise segment. */
-    boolean tunnelOffload() {
-        return tunnelOffload;
+    /** Sets whether a node's network card accepts large VXLAN packets, which the kernel must otherwise segment. */
+    void prepareCard(Node node) {
+        String state = tunnelOffload ? "on" : "off";
+        node.run("ethtool", "-K", "eth0", "tx-udp_tnl-segmentation", state, "tx-udp_tnl-csum-segmentation", state)
+                .orFail();
     }
 
     /** Streams vary the most, and need that many rounds for a margin of about 3 points. */

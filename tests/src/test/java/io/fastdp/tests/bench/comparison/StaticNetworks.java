@@ -66,7 +66,8 @@ final class StaticNetworks {
         return "02:00:00:00:f4:%02x".formatted(subnet);
     }
 
-    private static TestPod addPod(Node node, int subnet, int mtu) {
+    /** Adds the bridge and a pod of the subnet {@code 10.244.SUBNET.0/24}. */
+    static TestPod addPod(Node node, int subnet, int mtu) {
         String name = "pod-" + node;
         String gateway = "10.244." + subnet + ".1";
         TestPod pod = TestPod.create(node.lab(), name, "10.244." + subnet + ".2/24");

@@ -235,11 +235,11 @@ final class Traffic implements AutoCloseable {
         return bytes;
     }
 
-    private static ServerSocketChannel listen(Ends ends) throws IOException {
+    static ServerSocketChannel listen(Ends ends) throws IOException {
         return inside(ends.server(), () -> ServerSocketChannel.open(INET).bind(anyPort(ends.server())));
     }
 
-    private static SocketChannel connect(Ends ends, ServerSocketChannel listener) throws IOException {
+    static SocketChannel connect(Ends ends, ServerSocketChannel listener) throws IOException {
         return inside(ends.client(), () -> SocketChannel.open(dialled(ends, listener)));
     }
 
@@ -255,7 +255,7 @@ final class Traffic implements AutoCloseable {
         return new InetSocketAddress(pod.address(), 0);
     }
 
-    private static <T> T inside(TestPod pod, Callable<T> work) throws IOException {
+    static <T> T inside(TestPod pod, Callable<T> work) throws IOException {
         try (NetworkNamespace namespace = NetworkNamespace.ofPath(pod.namespace())) {
             return namespace.call(work);
         }

@@ -10,6 +10,7 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,14 +47,34 @@ public final class DockerNode {
     private final Path folder;
     private final List<Node> peers;
     private final List<String> flags;
+    private final Path installation;
     private RunningCommand first;
     private RunningCommand daemon;
     private Agent agent;
 
     /** Creates the host; its agent gets {@code flags} in addition to the defaults. */
     public DockerNode(Node node, List<Node> peers, String... flags) throws IOException {
+        this(Environment.installation(), node, peers, flags);
+    }
+
+    /** The same with another release. */
+    public DockerNode(Path installation, Node node, List<Node> peers, String... flags) throws IOException {
+        this(installation, node, peers, List.of(flags));
+        startAgent();
+        importImage();
+    }
+
+    /** A host for Docker's own network drivers. */
+    public static DockerNode withoutAgent(Node node) throws IOException {
+        DockerNode host = new DockerNode(Environment.installation(), node, List.of(), List.of());
+        host.importImage();
+        return host;
+    }
+
+    private DockerNode(Path installation, Node node, List<Node> peers, List<String> flags) throws IOException {
         Need.DOCKER.assertDeclared();
-        this.flags = List.of(flags);
+        this.installation = installation;
+        this.flags = flags;
         this.node = node;
         this.peers = peers;
         this.folder = node.lab().directory(node.name());
@@ -63,7 +84,9 @@ public final class DockerNode {
                 Files.createDirectory(folder.resolve("etc")).resolve("daemon.json"), "{\"dns\": [\"" + BRIDGE + "\"]}");
         boot();
         startDocker();
-        startAgent();
+    }
+
+    private void importImage() {
         awaitDocker();
         shell("cd " + folder + "\n" + IMAGE).orFail();
     }
@@ -166,8 +189,7 @@ public final class DockerNode {
     }
 
     private String[] inside(String... command) {
-        String path =
-                "PATH=" + Environment.installation().resolve("bin") + ":/usr/sbin:/usr/bin:" + System.getenv("PATH");
+        String path = "PATH=" + installation.resolve("bin") + ":/usr/sbin:/usr/bin:" + System.getenv("PATH");
         String[] enter = {
             "nsenter",
             "--target",
@@ -232,6 +254,16 @@ public final class DockerNode {
                 .orElseThrow();
     }
 
+    /** Returns a running container with its address in 10.0.0.0/8, so that a test can open sockets in it. */
+    public TestPod pod(String container) {
+        String name = container + "-" + node;
+        String pid = docker("inspect -f '{{.State.Pid}}' " + container);
+        Lab.shell("ln -s /proc/%d/root/proc/%s/ns/net /run/netns/%s".formatted(init().pid(), pid, name))
+                .orFail();
+        node.lab().addNamespace(name);
+        return TestPod.existing(node.lab(), name, address(container) + "/24");
+    }
+
     public Node node() {
         return node;
     }
@@ -241,6 +273,6 @@ public final class DockerNode {
     }
 
     public String logs() {
-        return agent.log() + daemon.tail();
+        return (agent == null ? "" : agent.log()) + daemon.tail();
     }
 }

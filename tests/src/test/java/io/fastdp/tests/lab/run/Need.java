@@ -17,6 +17,10 @@ public enum Need {
     /** NetworkManager and systemd-networkd. */
     HOST_DAEMONS,
     MULTICAST_PROGRAMS,
+    /** Nebula, and WireGuard's command. */
+    VPN_PROGRAMS,
+    /** The option {@code --profile} of the lab. Only benchmarks get it. */
+    PROFILER,
     /** An image registry, and a client for it. */
     REGISTRY,
     PREVIOUS_RELEASE,
@@ -37,7 +41,7 @@ public enum Need {
     EARLIER_ARTIFACTS,
     /** The baseline of the benchmarks of memory and scale. */
     UNTUNED_RELEASE,
-    /** The last release without the guard against cleartext. */
+    /** The last release without the guard against cleartext, and without the ESP offload. */
     UNGUARDED_RELEASE,
     /** The package and the image for arm64. */
     ARM64_ARTIFACTS,
