@@ -31,6 +31,7 @@ public final class OffloadGuard implements Closeable {
     private @Nullable RouteEvents changes;
 
     private boolean wasWritten;
+    private boolean isClosed;
 
     public OffloadGuard(NetlinkKernel kernel, int vxlanPort) {
         this.kernel = kernel;
@@ -40,6 +41,9 @@ public final class OffloadGuard implements Closeable {
 
     /** Creates the table, follows the changes of links, and undoes those of other programs. Call it periodically. */
     public synchronized void reconcile() throws NetlinkException {
+        if (isClosed) {
+            return; // A new socket would own the table, and keep the next agent of this process from it.
+        }
         try {
             if (changes == null || !changes.receive(Duration.ZERO).isEmpty()) {
                 unsubscribe(); // This discards the other queued changes.
@@ -91,6 +95,7 @@ public final class OffloadGuard implements Closeable {
 
     @Override
     public synchronized void close() {
+        isClosed = true;
         unsubscribe();
         table.close();
     }

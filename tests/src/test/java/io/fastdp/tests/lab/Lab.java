@@ -208,9 +208,12 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
         ip("-n %s link set eth0 gso_max_segs 1", node.name());
     }
 
-    /** Makes a node receive single frames with real checksums, and merge them again (GRO), as a physical card does. */
+    /**
+     * Makes a node receive single frames with real checksums, and merge them again (GRO), as a physical card does.
+     * The switch copies each frame. Otherwise the node would decrypt pages in place that a capture has not read yet.
+     */
     public void enableGro(Node node) {
-        shell("ethtool -K " + node.underlayPort() + " tx off tso off tx-udp-segmentation off"
+        shell("ethtool -K " + node.underlayPort() + " tx off sg off tso off tx-udp-segmentation off"
                         + " tx-udp_tnl-segmentation off tx-udp_tnl-csum-segmentation off tx-gso-list off")
                 .orFail();
         node.run("ethtool -K eth0 gro on rx-udp-gro-forwarding on".split(" ")).orFail();

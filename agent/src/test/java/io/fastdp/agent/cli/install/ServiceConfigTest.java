@@ -168,7 +168,7 @@ class ServiceConfigTest {
     }
 
     @Test
-    void flagReplacesTheVariableOfTheOffload() throws Exception {
+    void flagReplacesTheVariableOfTheOffload() throws UsageException {
         ServiceConfig installed = parse("ESP_OFFLOAD=1\n");
 
         assertThat(text(update(installed, "--flags=--ebpf"))).contains("ESP_OFFLOAD=1");

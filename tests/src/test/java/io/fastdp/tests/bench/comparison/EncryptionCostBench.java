@@ -109,7 +109,8 @@ class EncryptionCostBench {
         for (Node node : lab.nodes()) {
             node.run("sh", "-ec", "ethtool -K eth0 tso off; cd /sys/class/net; [ ! -e wg0 ] || echo 1 >wg0/threaded")
                     .orFail();
-            Lab.shell("ethtool -K %s gro on && echo 1 >/sys/class/net/%1$s/threaded".formatted(node.underlayPort()))
+            Lab.shell("ethtool -K %s sg on gro on && echo 1 >/sys/class/net/%1$s/threaded"
+                            .formatted(node.underlayPort()))
                     .orFail();
         }
         Lab.shell("pgrep ^napi/ | xargs -n 1 chrt --batch --pid 0").orFail();
