@@ -3,6 +3,7 @@ package io.fastdp.controller.forwarding;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.learning.FrameKind;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.NextHop;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Computes the openvswitch actions that send frames to a peer, given one {@link ForwardingState}. The actions serve
@@ -189,11 +191,17 @@ public final class ActionBuilder {
         return state.learning().stations().locationOf(mac);
     }
 
-    /** Delivers a broadcast of another peer to local containers, and relays it to the next peers. */
-    public List<Action> deliverAndRelay(RoutingTable.PeerEntry peer, List<Action> delivery) {
+    /**
+     * Delivers a broadcast of another peer to local containers, and relays it to the next peers. It never returns to the neighbour
+     * from which it came (split horizon), or it would loop while the two nodes have different trees.
+     */
+    public List<Action> deliverAndRelay(RoutingTable.PeerEntry peer, Optional<PeerName> from, List<Action> delivery) {
+        ImmutableSet<PeerName> onward = from.filter(peer.broadcastTo()::contains)
+                .map(hop -> Sets.difference(peer.broadcastTo(), Set.of(hop)).immutableCopy())
+                .orElse(peer.broadcastTo());
         return ImmutableList.<Action>builder()
                 .addAll(delivery)
-                .addAll(broadcast(peer.name(), peer.broadcastTo()))
+                .addAll(broadcast(peer.name(), onward))
                 .build();
     }
 

@@ -14,6 +14,7 @@ import io.fastdp.controller.forwarding.learning.UnknownSenderLimiter.Sender;
 import io.fastdp.controller.forwarding.learning.UnknownUnicastLimiter;
 import io.fastdp.controller.forwarding.learning.UnknownUnicastLimiter.Destination;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
+import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
@@ -217,11 +218,23 @@ final class FlowMissHandler {
                 ? delivery
                 : builder.routingTable()
                         .peer(source)
-                        .map(peer -> builder.deliverAndRelay(peer, delivery))
+                        .map(peer -> builder.deliverAndRelay(
+                                peer, peer.broadcastTo().isEmpty() ? Optional.empty() : previousHop(tunnel), delivery))
                         .orElse(delivery);
         return state.endpoints().announcing().contains(source)
                 ? send(state.withLearning(detour(source, tunnel)), actions)
                 : learn(source, actions);
+    }
+
+    /** Returns empty if several neighbours share the sender's address. */
+    private Optional<PeerName> previousHop(TunnelKey tunnel) {
+        List<PeerName> senders = state.links()
+                .vxlanPaths()
+                .filter(path -> path.remote().equals(tunnel.src()))
+                .map(VxlanPath::peer)
+                .distinct()
+                .toList();
+        return senders.size() == 1 ? Optional.of(senders.get(0)) : Optional.empty();
     }
 
     private LearnedState detour(PeerName source, TunnelKey tunnel) {

@@ -212,7 +212,7 @@ public final class ReactiveFlowPolicy {
                 .filter(peer -> valid)
                 .flatMap(peer -> delivery(flow, passage)
                         .map(delivery -> flow.destination().value().isGroup()
-                                ? builder.deliverAndRelay(peer, delivery)
+                                ? builder.deliverAndRelay(peer, Optional.of(passage.from()), delivery)
                                 : delivery));
     }
 

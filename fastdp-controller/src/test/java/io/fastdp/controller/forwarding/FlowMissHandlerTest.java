@@ -11,6 +11,7 @@ import io.fastdp.controller.forwarding.learning.UnknownSenderLimiter;
 import io.fastdp.controller.forwarding.learning.UnknownUnicastLimiter;
 import io.fastdp.controller.forwarding.path.HeartbeatFrame;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
+import io.fastdp.controller.forwarding.plan.FlowPlan;
 import io.fastdp.controller.forwarding.plan.FlowPlan.Purpose;
 import io.fastdp.controller.forwarding.plan.MatchBits;
 import io.fastdp.mesh.connection.CloseReason;
@@ -172,6 +173,17 @@ class FlowMissHandlerTest {
         assertThat(middle.missed(1, 1, 2, HERE, AT_2)).isEqualTo("frame -> br");
         assertThat(middle.missed(1, 1, 2, HERE, NOWHERE)).isEqualTo("frame -> br T(1>3 to 3)");
         assertThat(middle.missed(1, 1, 2, HERE, MacAddress.BROADCAST)).isEqualTo("frame -> br T(1>3 to 3)");
+    }
+
+    @Test
+    void aBroadcastIsNotRelayedBackToTheNeighbourThatSentIt() {
+        ForwardingFixture middle = line(2);
+
+        assertThat(middle.missed(3, 1, 2, HERE, MacAddress.BROADCAST)).isEqualTo("frame -> br");
+        // The miss has added a flow for that neighbour, beside the one for the expected sender.
+        assertThat(middle.flows(FlowPlan.Purpose.BROADCAST_FROM_PEER))
+                .hasLineCount(3)
+                .containsOnlyOnce("T(1>3 to 3)");
     }
 
     @Test

@@ -112,11 +112,19 @@ final class FrameSender {
 
     /** Sends a copy to each of the next hops that the multicast filter allows, addressed to that hop. */
     void broadcast(ImmutableList<Hop> hops, long source, ByteBuffer frame, int offset, int length) {
+        broadcast(hops, source, source, frame, offset, length);
+    }
+
+    /** The same, but without a copy for the neighbour from which the frame came (split horizon). */
+    void broadcast(ImmutableList<Hop> hops, long source, long previousHop, ByteBuffer frame, int offset, int length) {
         GroupFilter groups = state.groups();
         boolean filtered = groups.appliesTo(frame, offset, length);
         for (int i = 0; i < hops.size(); i++) {
             Hop hop = hops.get(i);
             long neighbour = hop.destination().value();
+            if (neighbour == previousHop) {
+                continue;
+            }
             if (filtered && !groups.sends(neighbour, MacField.destination(frame, offset))) {
                 state.counts().groupCopySuppressed(length);
                 continue;

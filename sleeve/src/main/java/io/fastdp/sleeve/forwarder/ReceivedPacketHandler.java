@@ -112,7 +112,7 @@ final class ReceivedPacketHandler {
             if (origin == null) {
                 state.counts().drop(SleeveDrop.UNKNOWN_PEER);
             } else if (destination == state.self()) {
-                forUs(source, origin, memory);
+                forUs(source, link.peer(), origin, memory);
             } else {
                 Reach reach = state.table().reach(destination);
                 sender.relay(source, destination, reach, memory.bytes(), reader.offset(), reader.length());
@@ -120,14 +120,14 @@ final class ReceivedPacketHandler {
         }
     }
 
-    private void forUs(long source, Reach origin, NativeMemory memory) {
+    private void forUs(long source, long previousHop, Reach origin, NativeMemory memory) {
         ByteBuffer bytes = memory.bytes();
         int offset = reader.offset();
         int length = reader.length();
         learn(MacField.source(bytes, offset), source);
         // The broadcast is sent first, because delivery may change the frame.
         if (!state.table().isLocal(MacField.destination(bytes, offset))) {
-            sender.broadcast(origin.passOn(), source, bytes, offset, length);
+            sender.broadcast(origin.passOn(), source, previousHop, bytes, offset, length);
             if (origin.passOnByKernel()) {
                 sender.byKernel(source, state.self(), bytes, offset, length);
             }

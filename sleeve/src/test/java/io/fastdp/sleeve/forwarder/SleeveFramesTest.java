@@ -208,6 +208,16 @@ class SleeveFramesTest {
     }
 
     @Test
+    void relayDoesNotReturnABroadcastToItsPreviousHop() {
+        chain(reach(2), reach(1, new Hop(one.name, 1), new Hop(three.name, 2)));
+
+        one.capture(frame(MacAddress.BROADCAST, ONE, 101));
+
+        assertThat(three.delivered).hasSize(1);
+        assertThat(one.drops(SleeveDrop.LOOP)).isZero();
+    }
+
+    @Test
     void relayPassesFramesOnByOtherConnections() {
         chain(reach(2), reach(1, new Hop(three.name, 2)));
         byte[] unicast = frame(THREE, ONE, 100);

@@ -254,8 +254,10 @@ public final class FlowPlanner {
 
     private void planBroadcastFrom(PeerEntry peer, PeerName from, MacRange source) {
         fromPeer(peer, from, source, MacRange.GROUP)
-                .ifPresent(match ->
-                        plan.add(match.build(), builder.deliverAndRelay(peer, deliver()), Purpose.BROADCAST_FROM_PEER));
+                .ifPresent(match -> plan.add(
+                        match.build(),
+                        builder.deliverAndRelay(peer, Optional.of(from), deliver()),
+                        Purpose.BROADCAST_FROM_PEER));
     }
 
     private List<Action> deliver() {

@@ -84,8 +84,7 @@ enum BulkTraffic {
     private static Step burst(
             UdpSocket from, UdpSocket to, TestPod receiver, int count, DatagramBatch batch, Closer sockets)
             throws IOException {
-        PacketPoll poll = PacketPoll.open(to);
-        sockets.register(poll::close);
+        PacketPoll poll = sockets.register(PacketPoll.open(to));
         InetAddress address = InetAddresses.forString(receiver.address());
         DatagramQueue queue = new DatagramQueue(count);
         return () -> {
