@@ -40,8 +40,8 @@ final class KernelProfile {
     private static final Duration DELAY = Duration.ofMillis(20);
 
     /** The entry points of AES-GCM and ChaCha20-Poly1305, with all that they call. */
-    private static final Pattern CIPHER =
-            Pattern.compile("crypto_aead_..crypt|rfc4106|crypto_gcm|seqiv|aes_|ghash|gf128|chacha20|poly1305");
+    private static final Pattern CIPHER = Pattern.compile(
+            "crypto_aead_..crypt|rfc4106|crypto_gcm|seqiv|authenc|echainiv|aes_|ghash|gf128|chacha20|poly1305");
 
     /** Where a node's work on packets begins: system calls, software interrupts, work queues, and WireGuard's NAPI thread. */
     private static final Pattern NETWORK = Pattern.compile(

@@ -56,7 +56,10 @@ class HostConfigurationsIT {
                     command -> second.attempt("fastdp " + command).output(),
                     options -> second.shell("docker run --rm --network demo box ping " + options + " 10.32.1.9"));
             PromisedPath.assertShutOut(stranger, first.address());
-            AgentCensus.count(first.shell("journalctl -u fastdp"));
+            assertThat(first.shell("fastdp status")).contains("ESPOffload: on", "eBPF: on for 1 container");
+            String log = first.shell("journalctl -u fastdp");
+            assertThat(log).doesNotContain("cannot watch the containers' addresses");
+            AgentCensus.count(log);
             first.shell("docker rm -f web");
             both.forEach(host -> host.shell("/opt/fastdp/bootstrap-node --uninstall"));
         }
