@@ -18,9 +18,9 @@ public final class DiagnosticsHelp {
                     .text("""
                             A line that starts with `note:` is advice, and does not change the exit status. You get one
                             if a node listens on a public address without a password, if the nodes run different
-                            versions, if this node could use `--direct-routing`, `--ebpf`, `--esp-offload` or
-                            `--multicast-snooping`, if `--ebpf` has no effect, or if nodes are sent all multicast groups
-                            despite snooping.""")
+                            versions, if this node could use `--direct-routing`, `--ebpf` or `--multicast-snooping`, if
+                            `--ebpf` has no effect, or if nodes are sent all multicast groups despite snooping. With a
+                            password, a note may also suggest `--esp-offload`.""")
                     .exit(0, "No fault was found.")
                     .exit(1, "At least one fault was found.")
                     .exit(2, "The check could not be run."),
