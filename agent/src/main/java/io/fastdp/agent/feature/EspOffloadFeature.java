@@ -20,7 +20,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads the {@link EspOffload} before the agent installs its first key. Encryption works without it. The {@link OffloadGuard} also runs if another program has loaded the modules. */
+/**
+ * Loads the {@link EspOffload} before the agent installs its first key. Encryption works without it. The
+ * {@link OffloadGuard} also runs if another program has loaded the modules.
+ */
 final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, EspOffloadReport> {
     private static final Logger LOG = LoggerFactory.getLogger(EspOffloadFeature.class);
 
