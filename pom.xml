@@ -28,6 +28,7 @@
     <module>features/ebpf</module>
     <module>features/nat-traversal</module>
     <module>features/fixed-addresses</module>
+    <module>features/guests</module>
     <module>platforms/cni</module>
     <module>platforms/docker</module>
     <module>diagnostics</module>
@@ -155,6 +156,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>fixed-addresses</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>guests</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

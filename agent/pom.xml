@@ -77,6 +77,10 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>guests</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>multicast</artifactId>
     </dependency>
     <dependency>

@@ -98,6 +98,11 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>guests</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>multicast</artifactId>
       <scope>test</scope>
     </dependency>

@@ -15,6 +15,7 @@ import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.docker.DockerIntegration;
+import io.fastdp.fixed.reserved.Reservations;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.net.InetAddress;
@@ -112,6 +113,11 @@ final class AgentFacade implements AgentControl {
     @Override
     public Optional<PolicyControl> policies() {
         return agent.get().flatMap(RunningAgent::policies);
+    }
+
+    @Override
+    public Optional<Reservations> reservations() {
+        return agent.get().flatMap(running -> running.features().control(Reservations.class));
     }
 
     @Override

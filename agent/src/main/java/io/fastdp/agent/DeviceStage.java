@@ -1,11 +1,11 @@
 package io.fastdp.agent;
 
 import io.fastdp.agent.components.NodeDevices;
-import io.fastdp.agent.components.PortHooks;
 import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.attach.Attacher;
+import io.fastdp.controller.attach.PortHooks;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeState;
@@ -68,8 +68,8 @@ record DeviceStage(
         var services =
                 new ServiceRangeReconciler(agent.containers.writeLock(), agent.problems, agent.extension.cluster());
         String name = agent.config.datapath().bridge();
-        Function<RouteNetlink, Attacher> attachers = route -> new Attacher(
-                route, name, dataPath.portAttacher(route), services::ranges, hooks.ownership(), hooks.admission());
+        Function<RouteNetlink, Attacher> attachers =
+                route -> new Attacher(route, name, dataPath.portAttacher(route), services::ranges, hooks);
         return new NodeDevices(
                 setup,
                 dataPath,

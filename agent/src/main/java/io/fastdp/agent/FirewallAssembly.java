@@ -131,7 +131,7 @@ final class FirewallAssembly {
     /** The containers' addresses in the fixed range. They are local, whichever node owns their part of the ring. */
     private static List<Cidr> inFixedRange(List<Attachment> containers, LaunchConfig.Ipam ipam) {
         return containers.stream()
-                .flatMap(each -> each.addresses().stream())
+                .flatMap(each -> each.addressesWithGuest().stream())
                 .flatMap(each -> ipam.inFixedRange(each).stream())
                 .distinct()
                 .sorted(Comparator.comparingLong(Ipv4::toLong))

@@ -52,7 +52,7 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
         AttachmentService attachments = attachments(hooks(policies));
         Optional<DockerIntegration> docker = startDocker(attachments);
         Optional<RunningAgent.Cni> cni = startCni(attachments);
-        return new RunningAgent(core, attachments, policies, docker, cni, status(), this::leave);
+        return new RunningAgent(core, attachments, policies, docker, cni, agent.features, status(), this::leave);
     }
 
     private PolicyHost policyHost(HttpApi api) {

@@ -47,7 +47,7 @@ final class AddressLedger {
     private AddressAssignments assignments = new AddressAssignments();
     private List<Cidr> excludedNetworks = List.of();
     private Optional<Cidr> fixedRange = Optional.empty();
-    private Map<Inet4Address, String> fixedPods = Map.of();
+    private Map<Inet4Address, String> fixedHolders = Map.of();
     /** The excluded networks and the fixed range. */
     private List<Span> excluded = List.of();
 
@@ -124,9 +124,9 @@ final class AddressLedger {
         spaceChanged = true;
     }
 
-    /** Sets the network whose addresses are not allocated, but can be claimed unless one of these pods has them. */
-    void fix(Cidr range, Map<Inet4Address, String> pods) {
-        fixedPods = Map.copyOf(pods);
+    /** Sets the network whose addresses are not allocated, but can be claimed unless one of these holders has them. */
+    void fix(Cidr range, Map<Inet4Address, String> holders) {
+        fixedHolders = Map.copyOf(holders);
         if (!fixedRange.equals(Optional.of(range))) {
             fixedRange = Optional.of(range);
             exclude(excludedNetworks);
@@ -137,8 +137,8 @@ final class AddressLedger {
         return fixedRange;
     }
 
-    Optional<String> podWith(Inet4Address fixedAddress) {
-        return Optional.ofNullable(fixedPods.get(fixedAddress));
+    Optional<String> fixedHolder(Inet4Address fixedAddress) {
+        return Optional.ofNullable(fixedHolders.get(fixedAddress));
     }
 
     boolean hasExclusions() {

@@ -158,7 +158,7 @@ public final class Allocator implements AllocatorLogic {
         } else if (event instanceof NetworksExcluded excluded) {
             ledger.exclude(excluded.networks());
         } else if (event instanceof AllocatorEvent.FixedRangeChanged fixed) {
-            ledger.fix(fixed.range(), fixed.pods());
+            ledger.fix(fixed.range(), fixed.holders());
         } else if (event instanceof CallerGone gone) {
             requests.cancel(gone.request());
         } else {

@@ -139,9 +139,9 @@ public sealed interface AllocatorEvent {
     /**
      * Sets the network whose addresses are given out only on a claim. Neither saved nor sent to peers.
      *
-     * @param pods the addresses that pods have without the allocator, with the pods' names; they cannot be claimed
+     * @param holders describes who has each address without the allocator; those cannot be claimed
      */
-    record FixedRangeChanged(Cidr range, Map<Inet4Address, String> pods) implements AllocatorEvent {}
+    record FixedRangeChanged(Cidr range, Map<Inet4Address, String> holders) implements AllocatorEvent {}
 
     /**
      * The peers that the mesh can reach.

@@ -69,9 +69,9 @@ final class ClaimRequestHandler {
                     "address " + claim.address() + " is reserved for Services by " + exclusions
                             + "; choose another address");
         }
-        Optional<String> pod = ledger.podWith(claim.address().address());
-        if (pod.isPresent() && isNewUse(waiting, number)) {
-            return fail(waiting, "address " + claim.address() + " is the fixed address of pod " + pod.get());
+        Optional<String> holder = ledger.fixedHolder(claim.address().address());
+        if (holder.isPresent() && isNewUse(waiting, number)) {
+            return fail(waiting, "address " + claim.address() + " is the fixed address of " + holder.get());
         }
         if (ledger.ring().isEmpty()) {
             return withoutRing(waiting, counts);

@@ -31,7 +31,7 @@ final class ExcludedNetworksTest extends AllocatorScenario {
         send(
                 allocator,
                 new AllocatorEvent.FixedRangeChanged(
-                        Cidr.parse("10.32.0.0/24"), Map.of(Cidr.parseAddress("10.32.0.9"), "shop/db")));
+                        Cidr.parse("10.32.0.0/24"), Map.of(Cidr.parseAddress("10.32.0.9"), "pod shop/db")));
         exclude("10.32.1.0/24");
 
         assertThat(reply(send(allocator, allocate(1, "a")))).isEqualTo(given("10.32.2.0/12"));

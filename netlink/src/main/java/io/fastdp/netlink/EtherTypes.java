@@ -4,6 +4,7 @@ package io.fastdp.netlink;
 public final class EtherTypes {
     public static final int IPV4 = 0x0800;
     public static final int ARP = 0x0806;
+    public static final int RARP = 0x8035;
     public static final int IPV6 = 0x86dd;
 
     /** The length of an untagged frame's header, which ends with the type field. */

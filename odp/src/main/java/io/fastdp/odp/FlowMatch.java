@@ -30,7 +30,6 @@ import java.util.Set;
  * @param fields the fields to match, at most one of each kind
  */
 public record FlowMatch(List<Field> fields) {
-    private static final int ETH_P_RARP = 0x8035;
     private static final int ETH_P_MPLS_UC = 0x8847;
     private static final int ETH_P_MPLS_MC = 0x8848;
     private static final int PORT_BITS = 0xffff;
@@ -365,7 +364,7 @@ public record FlowMatch(List<Field> fields) {
                     Inet6Address none = (Inet6Address) IpAddresses.exact(new byte[16]);
                     yield new FlowKey.Ipv6(none, none, 0, 0, 0, 0, 0);
                 }
-                case EtherTypes.ARP, ETH_P_RARP ->
+                case EtherTypes.ARP, EtherTypes.RARP ->
                     new FlowKey.Arp(NO_IPV4, NO_IPV4, 0, MacAddress.ZERO, MacAddress.ZERO);
                 case ETH_P_MPLS_UC, ETH_P_MPLS_MC -> new FlowKey.Mpls(List.of(0));
                 default -> FlowKey.EtherType.ABSENT;

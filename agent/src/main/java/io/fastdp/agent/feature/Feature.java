@@ -3,12 +3,12 @@ package io.fastdp.agent.feature;
 import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.HostBridge;
-import io.fastdp.agent.components.PortHooks;
 import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentHooks;
+import io.fastdp.controller.attach.PortHooks;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.netlink.NetlinkKernel;
@@ -28,7 +28,7 @@ public interface Feature<C extends Record, S> {
      * What the command line and the status pages know about a feature.
      *
      * @param label begins its line in {@code fastdp status}
-     * @param flags each is also set by the variable of the same name
+     * @param flags each is also set by the variable of the same name; none if the feature is always on
      * @param whyNotSecondary why a secondary network refuses the first flag; empty if it does not
      */
     record Declaration<C, S>(
@@ -87,6 +87,11 @@ public interface Feature<C extends Record, S> {
 
         /** Reports a change of the mesh or of the forwarding state, on any thread. Must not block. */
         default void onRoutesChanged() {}
+
+        /** The object through which the HTTP API changes the feature, if it has one. */
+        default Optional<?> control() {
+            return Optional.empty();
+        }
 
         /** Returns empty if the feature is off. Called on any thread; must not block. */
         Optional<S> snapshot();

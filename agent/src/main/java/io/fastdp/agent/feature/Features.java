@@ -26,6 +26,7 @@ public final class Features {
             new MulticastFeature(),
             new GuardFeature(),
             new FixedAddressFeature(),
+            new GuestFeature(),
             new IsolationFeature(),
             new RestrictedApiFeature(),
             new PasswordFeature());
@@ -59,6 +60,15 @@ public final class Features {
 
     public List<?> snapshots() {
         return instances.stream().flatMap(each -> each.snapshot().stream()).toList();
+    }
+
+    /** The object through which the HTTP API changes a feature; empty if that feature is off. */
+    public <T> Optional<T> control(Class<T> type) {
+        return instances.stream()
+                .flatMap(each -> each.control().stream())
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
     }
 
     public static Stream<LaunchFlag> flags() {

@@ -19,11 +19,15 @@ import io.fastdp.fixed.FixedStatus;
 import io.fastdp.fixed.PodPolicies;
 import io.fastdp.fixed.RoutedRange;
 import io.fastdp.fixed.gossip.Holder;
+import io.fastdp.fixed.reserved.Reservations;
+import io.fastdp.fixed.reserved.SharedGateway;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.model.NamespacedName;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
 
 /** Connects {@link FixedAddresses} to the agent. */
 public final class FixedAddressFeature implements Feature<FixedAddressFeature.Settings, FixedStatus> {
@@ -111,6 +116,8 @@ public final class FixedAddressFeature implements Feature<FixedAddressFeature.Se
         private final Settings settings;
         private final FeatureContext context;
         private volatile Optional<FixedAddresses> fixed = Optional.empty();
+        private volatile Optional<Reservations> reservations = Optional.empty();
+        private volatile Optional<SharedGateway> gateway = Optional.empty();
 
         private Running(Settings settings, FeatureContext context) {
             this.settings = settings;
@@ -120,6 +127,7 @@ public final class FixedAddressFeature implements Feature<FixedAddressFeature.Se
         @Override
         public void prepare(AgentCore node) {
             settings.range().ifPresent(range -> {
+                var reserved = ReservationAssembly.open(range, context, node);
                 var parts = new FixedAddresses.Node(
                         node.mesh(),
                         node.forwarding().allocator().orElseThrow(),
@@ -127,16 +135,23 @@ public final class FixedAddressFeature implements Feature<FixedAddressFeature.Se
                         context.config().ipam().ipv6(),
                         node.attached(),
                         node.devices().services()::ranges,
+                        reserved.table(),
                         context.problems());
                 StateFile file = new StateFile(AgentFile.FIXED_ADDRESSES.path(
                         context.config().identity().dbPrefix()));
                 fixed = Optional.of(context.parts().add(new FixedAddresses(range, file, parts)));
+                gateway = reserved.gateway();
+                reservations = fixed.map(it ->
+                        new Reservations(reserved.table(), reserved.channel()::broadcast, it, gateway.isPresent()));
             });
         }
 
         @Override
         public void start(AgentCore node) {
             LaunchConfig config = context.config();
+            if (gateway.isEmpty()) {
+                node.programmer().run(ReservationAssembly.GATEWAY, () -> AgentTable.GATEWAY.remove(context.kernel()));
+            }
             if (fixed.isEmpty() || !settings.isRouted()) {
                 node.programmer().run(ROUTED, () -> AgentTable.ROUTED_RANGE.remove(context.kernel()));
                 return;
@@ -171,9 +186,21 @@ public final class FixedAddressFeature implements Feature<FixedAddressFeature.Se
                     new StateFile(AgentFile.ALLOWED_ADDRESSES.path(
                             context.config().identity().dbPrefix())),
                     new Policies(platform.policies()),
-                    (peer, grant, timeout) -> FixedAddressRpc.send(rpc, peer, grant, timeout));
+                    (peer, grant, timeout) -> FixedAddressRpc.send(rpc, peer, grant, timeout),
+                    this::gateway);
             rpc.register(FixedAddressRpc.KIND, (requester, request) -> FixedAddressRpc.handle(addresses, request));
             return source;
+        }
+
+        private Inet4Address gateway(LongPredicate isWanted) throws IOException {
+            Inet4Address address = reservations.orElseThrow().gateway(isWanted);
+            gateway.orElseThrow().reconcile();
+            return address;
+        }
+
+        @Override
+        public Optional<?> control() {
+            return reservations;
         }
 
         @Override

@@ -1,10 +1,14 @@
 package io.fastdp.agent.feature;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.fixed.FixedStatus;
+import io.fastdp.fixed.reserved.ReservedAddress;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Describes the fixed range for the report, the status and the list of addresses. Pure. */
 public final class FixedRangeFormatter {
@@ -25,11 +29,31 @@ public final class FixedRangeFormatter {
 
     static String summary(FixedStatus fixed) {
         int pods = report(fixed).pods().size();
-        return fixed.range() + "; " + pods + (pods == 1 ? " pod has a fixed address" : " pods have fixed addresses");
+        long guests =
+                fixed.reserved().stream().filter(each -> !each.isGateway()).count();
+        return fixed.range() + "; " + pods + (pods == 1 ? " pod has a fixed address" : " pods have fixed addresses")
+                + (guests == 0 ? "" : "; " + guests + " reserved")
+                + fixed.reserved().stream()
+                        .filter(ReservedAddress::isGateway)
+                        .map(each -> "; gateway " + each.address().getHostAddress())
+                        .collect(Collectors.joining());
     }
 
-    /** The member {@code fixed} of {@code GET /ip}. */
-    public static List<JsonObject> pods(AgentStatus status) {
+    /** The members {@code fixed} and {@code reserved} of {@code GET /ip}. Empty ones are left out. */
+    public static JsonObject listing(AgentStatus status) {
+        List<JsonObject> reserved = status.feature(FixedStatus.class).stream()
+                .flatMap(fixed -> fixed.reserved().stream())
+                .map(each -> new JsonObject()
+                        .with("addr", each.address().getHostAddress())
+                        .with("name", each.name()))
+                .toList();
+        JsonObject members = new JsonObject();
+        Maps.filterValues(ImmutableMap.of("fixed", pods(status), "reserved", reserved), list -> !list.isEmpty())
+                .forEach(members::with);
+        return members;
+    }
+
+    private static List<JsonObject> pods(AgentStatus status) {
         return status.feature(FixedStatus.class).stream()
                 .flatMap(fixed -> report(fixed).pods().stream())
                 .map(each -> new JsonObject()

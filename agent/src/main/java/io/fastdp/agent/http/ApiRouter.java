@@ -68,8 +68,11 @@ final class ApiRouter {
         if (surface.offersControl() && IpamHandler.handles(path)) {
             return agent.addresses()
                     .map(addresses ->
-                            IpamHandler.answer(addresses, request, () -> FixedRangeFormatter.pods(agent.status())))
+                            IpamHandler.answer(addresses, request, () -> FixedRangeFormatter.listing(agent.status())))
                     .orElseGet(() -> completedFuture(agent.status().ready() ? ApiResponse.notFound() : starting()));
+        }
+        if (surface.offersControl() && ReservationHandler.handles(path)) {
+            return completedFuture(ReservationHandler.answer(agent, request));
         }
         if (path.equals("/metrics")) {
             return readOnly(request, this::metrics);

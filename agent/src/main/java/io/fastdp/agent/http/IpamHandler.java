@@ -61,9 +61,9 @@ final class IpamHandler {
         return handles(request.path());
     }
 
-    /** @param fixed supplies the pods with fixed addresses, for the list */
+    /** @param fixed supplies the list's members for the fixed range */
     static CompletionStage<ApiResponse> answer(
-            AddressControl addresses, ApiRequest request, Supplier<List<JsonObject>> fixed) {
+            AddressControl addresses, ApiRequest request, Supplier<JsonObject> fixed) {
         if (request.crossOrigin() && !request.reads()) {
             return completedFuture(ApiResponse.refusedToWebPages());
         }
@@ -81,7 +81,7 @@ final class IpamHandler {
     }
 
     private static CompletionStage<ApiResponse> ip(
-            AddressControl addresses, ApiRequest request, List<String> parts, Supplier<List<JsonObject>> fixed) {
+            AddressControl addresses, ApiRequest request, List<String> parts, Supplier<JsonObject> fixed) {
         return switch (parts.size()) {
             case ID -> request.reads() ? list(addresses, fixed.get()) : wrongMethod();
             case ADDRESS -> container(addresses, request, parts.get(ID));
@@ -157,7 +157,7 @@ final class IpamHandler {
                 answer -> noContent(answer, "Unable to free: "));
     }
 
-    private static CompletionStage<ApiResponse> list(AddressControl addresses, List<JsonObject> fixed) {
+    private static CompletionStage<ApiResponse> list(AddressControl addresses, JsonObject fixed) {
         return submit(addresses, n -> new AllocatorEvent.ListPart(n, ""), reply -> listing(addresses, reply, fixed));
     }
 
@@ -213,12 +213,12 @@ final class IpamHandler {
                 : failed(reply, "");
     }
 
-    private static ApiResponse listing(AddressControl addresses, AllocatorReply reply, List<JsonObject> fixed) {
+    private static ApiResponse listing(AddressControl addresses, AllocatorReply reply, JsonObject fixed) {
         if (!(reply instanceof AllocatorReply.Listing listing)) {
             return failed(reply, "");
         }
-        JsonObject start = fixed.isEmpty() ? new JsonObject() : new JsonObject().with("fixed", fixed);
-        String all = JsonWriter.goCompact(start.withListOrNull("owned", owned(listing.owned())));
+
+        String all = JsonWriter.goCompact(fixed.withListOrNull("owned", owned(listing.owned())));
         return listing.next()
                 .map(next -> new ApiResponse(
                         200, ApiRouter.JSON, withoutSuffix(all, "]}"), Optional.of(() -> more(addresses, next))))

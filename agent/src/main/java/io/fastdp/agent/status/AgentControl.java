@@ -4,6 +4,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
+import io.fastdp.fixed.reserved.Reservations;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.policy.enforcement.PolicyControl;
 import java.net.InetAddress;
@@ -91,5 +92,10 @@ public interface AgentControl {
     /** Whether an address is in a Service range of Kubernetes. Does not block. */
     default boolean isServiceAddress(InetAddress address) {
         return false;
+    }
+
+    /** Empty without a fixed range, and until the agent has started. */
+    default Optional<Reservations> reservations() {
+        return Optional.empty();
     }
 }

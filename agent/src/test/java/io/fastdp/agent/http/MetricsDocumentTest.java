@@ -6,6 +6,7 @@ import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.controller.membership.PasswordRotation;
 import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.GuestReport;
 import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
@@ -104,6 +105,7 @@ class MetricsDocumentTest {
                         StatusBuilder.ready()
                                 .with(tunnels)
                                 .with(names)
+                                .with(new GuestReport(List.of(), List.of()))
                                 .with(new FixedStatus(Cidr.parse("10.47.0.0/16"), List.of(), Optional.empty()))
                                 .failures(Map.of("fixed", 0L))
                                 .with(new GuardStatus(GuardStatus.State.ON, Map.of()))

@@ -57,6 +57,8 @@ public enum ProblemCode {
     FIXED_RANGE_MISMATCH,
     /** A static pod has started with an ordinary address, but its mirror pod asks for a fixed one. */
     FIXED_ADDRESS_MISSED,
+    /** A virtual machine's MTU exceeds the network's. */
+    GUEST_MTU,
     /** A peer uses another IPv6 prefix. */
     IPV6_PREFIX_MISMATCH,
     /** A peer's clock differs from this node's. */

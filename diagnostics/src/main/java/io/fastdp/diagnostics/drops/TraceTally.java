@@ -132,8 +132,8 @@ final class TraceTally {
             return isHostsCopy || isAutoconfiguration ? Optional.empty() : Optional.of(plain);
         }
         return switch (own.get()) {
-            case REFLECTED, PROBES, MULTICAST, EBPF, EBPF_ON_BRIDGE -> Optional.empty();
-            case SOURCES -> Optional.of(LossCause.FORGED_SOURCE);
+            case REFLECTED, PROBES, STANDBY, MULTICAST, EBPF, EBPF_ON_BRIDGE -> Optional.empty();
+            case SOURCES, GATEWAY -> Optional.of(LossCause.FORGED_SOURCE);
             case POLICY ->
                 flow.isFlooded() && flow.port() == 0 && flow.protocol() != EtherTypes.ARP
                         ? Optional.empty()

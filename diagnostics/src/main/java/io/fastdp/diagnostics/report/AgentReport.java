@@ -28,6 +28,7 @@ import java.util.TreeMap;
  * @param espOffload the state of the ESP offload, if its flag is given
  * @param natTraversal the state of NAT traversal, if its flag is given
  * @param fixedRange the fixed range and its users, if there is one
+ * @param guests the ports and moves of virtual machines, if there are any
  * @param multicast the state of multicast snooping, if it is on
  * @param sourceGuard the code of the source guard's state; empty on a secondary network
  * @param isolation the isolated networks, with {@code --isolate-subnets}
@@ -51,6 +52,7 @@ public record AgentReport(
         @JsonMember("ESPOffload") Optional<EspOffloadReport> espOffload,
         @JsonMember("NATTraversal") Optional<NatReport> natTraversal,
         Optional<FixedRangeReport> fixedRange,
+        Optional<GuestReport> guests,
         Optional<MulticastReport> multicast,
         Optional<String> sourceGuard,
         Optional<IsolationReport> isolation,

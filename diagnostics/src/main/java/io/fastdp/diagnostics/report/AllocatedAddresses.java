@@ -19,7 +19,11 @@ import java.util.TreeMap;
  * @param byIdentifier the addresses of each identifier; the map is sorted by identifier
  * @param fixed the pods of all nodes that have fixed addresses
  */
-public record AllocatedAddresses(Map<String, List<Cidr>> byIdentifier, List<FixedAddress> fixed) {
+public record AllocatedAddresses(
+        Map<String, List<Cidr>> byIdentifier, List<FixedAddress> fixed, List<Reserved> reserved) {
+    /** An address that all nodes keep for a name. */
+    public record Reserved(String addr, String name) implements JsonRecord {}
+
     /** A pod's fixed address, with the pod as {@code namespace/name}. */
     public record FixedAddress(String addr, String pod, String node) implements JsonRecord {}
 
@@ -39,7 +43,10 @@ public record AllocatedAddresses(Map<String, List<Cidr>> byIdentifier, List<Fixe
                 all.computeIfAbsent(entry.get("containerid").string(), id -> new ArrayList<>())
                         .addAll(entry.get("addrs").listOrEmpty(address -> Cidr.parse(address.string())));
             }
-            return new AllocatedAddresses(all, root.get("fixed").asLenientList(FixedAddress.class));
+            return new AllocatedAddresses(
+                    all,
+                    root.get("fixed").asLenientList(FixedAddress.class),
+                    root.get("reserved").asLenientList(Reserved.class));
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException("the agent's list of addresses cannot be read: " + e.getMessage(), e);
         }

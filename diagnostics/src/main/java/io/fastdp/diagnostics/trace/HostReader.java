@@ -174,6 +174,10 @@ final class HostReader implements Closeable {
                 resolve(route, bridge.get().index(), address).ifPresent(found -> neighbours.put(address, found));
             }
         }
+        // No node announces a guest's IP address, so only the sender knows its MAC address.
+        podHop.filter(it -> it.address().equals(target))
+                .flatMap(Hop::mac)
+                .ifPresent(found -> neighbours.putIfAbsent(target, found));
         Set<MacAddress> macs = new HashSet<>(neighbours.values());
         hops.forEach(each -> each.mac().ifPresent(macs::add));
         Optional<MacAddress> mac = Optional.ofNullable(neighbours.get(target))

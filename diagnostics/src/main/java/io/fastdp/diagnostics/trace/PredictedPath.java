@@ -105,7 +105,9 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 path.pass(host.bridge(), false, "to this host's network stack");
                 return path.passes(filter.at(Hook.INPUT, host.bridge(), "", false));
             }
-            return noPod();
+            Optional<MacAddress> guest =
+                    context.destinationMac().filter(mac -> local(mac).isEmpty() && isOnOtherPort(mac));
+            return guest.isPresent() ? switched(guest.get()) : noPod();
         }
 
         private boolean noPod() {
@@ -343,16 +345,24 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             if (pod.isPresent()) {
                 return hasPort(pod.get()) && toPod(pod.get());
             }
-            String port = host.ports().getOrDefault(mac, DeviceNames.ROUTER_PORT);
-            if (!port.equals(host.portTo(mac))
-                    && host.link(DeviceNames.ROUTER_PORT).isPresent()) {
-                path.pass(port, true, "the bridge has " + mac + " there");
+            if (isOnOtherPort(mac)) {
+                path.pass(portOf(mac), true, "the bridge has " + mac + " there");
                 path.makeUncertain();
                 return true;
             }
             direct.explainTunnel();
             Optional<DirectRoute.Leg> leg = context.direct().leg();
             return leg.isPresent() ? direct.send(leg.get()) : overlay.send(host.portTo(mac));
+        }
+
+        /** Whether the bridge has a MAC address on a port that does not lead to other nodes. */
+        private boolean isOnOtherPort(MacAddress mac) {
+            return !portOf(mac).equals(host.portTo(mac))
+                    && host.link(DeviceNames.ROUTER_PORT).isPresent();
+        }
+
+        private String portOf(MacAddress mac) {
+            return host.ports().getOrDefault(mac, DeviceNames.ROUTER_PORT);
         }
 
         private Optional<ContainerDevice> local(MacAddress mac) {

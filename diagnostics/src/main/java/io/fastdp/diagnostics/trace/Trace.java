@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.report.FixedRangeReport;
+import io.fastdp.diagnostics.report.GuestReport;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.ObservedPath.Observation;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Kind;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * @param span the kernel's counters before and after the probe
  * @param remote the destination node's result, if the packet goes to another node
  * @param fixed the pods that have the source or the destination as their fixed address
+ * @param guest the local ports and the last move of the destination, if it is a virtual machine
  * @param unreachableNode the destination's node, if it is not in the mesh
  */
 public record Trace(
@@ -34,6 +36,7 @@ public record Trace(
         Span span,
         Optional<RemoteTrace> remote,
         List<FixedRangeReport.Holder> fixed,
+        Optional<GuestReport> guest,
         Optional<String> unreachableNode,
         ProbeLosses losses) {
 

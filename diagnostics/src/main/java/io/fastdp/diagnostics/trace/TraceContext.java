@@ -284,4 +284,8 @@ record TraceContext(
             Optional<String> blockedThere,
             String summary,
             Optional<String> dnsBlocked) {}
+
+    Optional<MacAddress> destinationMac() {
+        return Optional.ofNullable(host.neighbours().get(target.address().getAddress()));
+    }
 }

@@ -7,6 +7,7 @@ import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.loss.Loss;
+import io.fastdp.diagnostics.report.GuestReport;
 import io.fastdp.diagnostics.trace.RemoteTrace.Row;
 import io.fastdp.diagnostics.trace.StepCounters.Count;
 import io.fastdp.diagnostics.trace.Trace.Outcome;
@@ -160,6 +161,13 @@ public final class TraceFormatter {
                 .skip(trace.suspectedLoss().isPresent() ? 1 : 0)
                 .limit(MAX_REMARKED_LOSSES)
                 .forEach(loss -> lines.add("Meanwhile, " + loss.what() + "."));
+        trace.guest().ifPresent(guest -> {
+            guest.moves().forEach(move -> lines.add("The guest " + move.text() + "."));
+            guest.ports().stream()
+                    .filter(GuestReport.Port::isOnStandby)
+                    .forEach(port -> lines.add(
+                            "On this node, " + port.name() + " is on standby for the guest " + port.mac() + "."));
+        });
         trace.losses().error().ifPresent(why -> lines.add("Some of the kernel's drop counters are not seen: " + why));
         return Lists.transform(lines, LogMessageFormatter::singleLine);
     }

@@ -5,6 +5,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,7 +33,8 @@ public record TraceRequest(
         Optional<String> relay,
         Optional<Boolean> relayResponded,
         Optional<String> directFrom,
-        Optional<String> blocked)
+        Optional<String> blocked,
+        Optional<String> destinationMac)
         implements JsonRecord {
     /** @param mark in hexadecimal */
     record Probe(String source, String destination, int protocol, int port, int sourcePort, String mark)
@@ -75,7 +77,18 @@ public record TraceRequest(
                         .leg()
                         .flatMap(leg -> context.host().link(leg.card()))
                         .map(link -> link.mac().toString()),
-                context.policies().blockedThere());
+                context.policies().blockedThere(),
+                context.destinationMac().map(MacAddress::toString));
+    }
+
+    /** The sender's last hop, by whose MAC address this node finds a guest. */
+    Optional<TraceContext.Hop> hopTo(InetAddress destination) throws IOException {
+        try {
+            return destinationMac.map(mac ->
+                    new TraceContext.Hop("", true, destination, Optional.of(MacAddress.parse(mac)), Optional.empty()));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the request has no valid address in the field destinationMac", e);
+        }
     }
 
     InetAddress underlayAddress() throws IOException {

@@ -98,7 +98,7 @@ public record TraceRpcHandler(
                                     Optional.empty(),
                                     probe.destination(),
                                     probe.source(),
-                                    Optional.empty()),
+                                    request.hopTo(probe.destination())),
                             rules,
                             NodeTrafficBlockFinder.of(rules, Optional.of(underlay), meshPort),
                             new Agent(

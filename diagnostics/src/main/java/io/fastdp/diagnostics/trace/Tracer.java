@@ -4,6 +4,7 @@ import com.google.common.base.Stopwatch;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.trace.EndpointResolver.Endpoint;
@@ -11,6 +12,7 @@ import io.fastdp.diagnostics.trace.StepCounters.Span;
 import io.fastdp.diagnostics.trace.TraceContext.Owner;
 import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
@@ -156,6 +158,12 @@ public final class Tracer {
                     ends ? Optional.empty() : remoteTrace,
                     reader.agent()
                             .fixedPods(from.address(), known.target().address().getAddress()),
+                    reader.agent()
+                            .report()
+                            .flatMap(AgentReport::guests)
+                            .flatMap(guests -> known.destinationMac()
+                                    .map(MacAddress::toString)
+                                    .map(guests::about)),
                     reader.agent().unreachableNode(known),
                     losses.read(known, observed)
                             .plus(remoteTrace.map(RemoteTrace::losses).orElse(ProbeLosses.NONE)));

@@ -389,6 +389,7 @@ class PredictedPathTest {
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
+                Optional.empty(),
                 ProbeLosses.NONE);
 
         assertThat(new TraceFormatter(trace).text())

@@ -1,5 +1,6 @@
 package io.fastdp.controller.attach;
 
+import com.google.common.collect.Sets;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.Link;
@@ -29,6 +30,9 @@ public interface AddressOwnership {
      */
     default void grant(Link port, Optional<MacAddress> mac, Set<InetAddress> added, Set<InetAddress> kept) {}
 
+    /** Lets a port on standby own the addresses of its guest together with their present owner. */
+    default void share(Link port, GuestPort guest) {}
+
     /** Ends a container's ownership of the matching IP addresses. */
     default void revoke(LinkIndex port, Predicate<InetAddress> which) {}
 
@@ -46,7 +50,9 @@ public interface AddressOwnership {
 
     /** The IP addresses that a container owns by allocation, even if it has passed them on to a guest. */
     default Set<InetAddress> allocatedTo(Attachment container) {
-        return container.addresses();
+        return Sets.union(
+                container.addresses(),
+                container.guest().map(GuestPort::addresses).orElse(Set.of()));
     }
 
     /**

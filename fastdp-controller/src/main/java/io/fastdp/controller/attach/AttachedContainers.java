@@ -4,11 +4,14 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
+import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The list of container interfaces that are attached to the bridge. Listeners receive the whole list after each change.
  * Attach and detach calls update it directly, since a scan of all containers takes longer the more there are; a
  * periodic scan reconciles it with the kernel. The published list lacks the addresses that a container has taken from
- * their {@linkplain AddressOwnership owners}. Thread-safe.
+ * their {@linkplain AddressOwnership owners}, and those of guests that are elsewhere. Thread-safe.
  */
 public final class AttachedContainers {
     private static final Logger LOG = LoggerFactory.getLogger(AttachedContainers.class);
@@ -60,7 +63,13 @@ public final class AttachedContainers {
      */
     public synchronized void adopt(Collection<Attachment> found) {
         found.forEach(each -> known.put(each.hostLink(), each));
-        published = ownership.screen(List.copyOf(known.values()));
+        published = screened();
+    }
+
+    private List<Attachment> screened() {
+        return ownership.screen(List.copyOf(known.values())).stream()
+                .map(Attachment::withoutAbsentGuest)
+                .toList();
     }
 
     /** The current list. Unlike the other methods, it never waits for a listener. */
@@ -120,12 +129,17 @@ public final class AttachedContainers {
     }
 
     private void publish() throws IOException {
-        List<Attachment> all = ownership.screen(List.copyOf(known.values()));
+        List<Attachment> all = screened();
         published = all;
-        events.post(new AgentEvent.AttachedListed(all.stream()
-                .filter(each -> !each.mac().isZero())
-                .collect(ImmutableMap.toImmutableMap(
-                        Attachment::mac, each -> ImmutableSet.copyOf(each.addresses()), (one, other) -> one))));
+        Map<MacAddress, ImmutableSet<InetAddress>> endpoints = new LinkedHashMap<>();
+        for (Attachment each : all) {
+            endpoints.putIfAbsent(each.mac(), ImmutableSet.copyOf(each.addresses()));
+            each.guest()
+                    .filter(guest -> guest.isActive() && ownership.mayUse(each.hostIndex(), guest.mac()))
+                    .ifPresent(guest -> endpoints.putIfAbsent(guest.mac(), ImmutableSet.of()));
+        }
+        endpoints.remove(MacAddress.ZERO);
+        events.post(new AgentEvent.AttachedListed(ImmutableMap.copyOf(endpoints)));
         for (Listener each : listeners) {
             each.listed(all);
         }

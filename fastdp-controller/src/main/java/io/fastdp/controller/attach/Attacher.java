@@ -44,22 +44,19 @@ public final class Attacher {
     private final Supplier<List<IpPrefix>> services;
     private final AddressOwnership ownership;
     private final NetworkAdmission admission;
+    private final GuestPort.Admission guests;
 
     /** An attacher for any data path; the caller owns {@code route}. */
     public Attacher(RouteNetlink route, String bridge, PortAttacher plug) {
-        this(route, bridge, plug, List::of, AddressOwnership.UNGUARDED, NetworkAdmission.NONE);
+        this(route, bridge, plug, List::of, PortHooks.NONE);
     }
 
     /** @param services the current Service ranges, to which containers get {@link ServiceRoutes} */
     public Attacher(
-            RouteNetlink route,
-            String bridge,
-            PortAttacher plug,
-            Supplier<List<IpPrefix>> services,
-            AddressOwnership ownership,
-            NetworkAdmission admission) {
-        this.admission = admission;
-        this.ownership = ownership;
+            RouteNetlink route, String bridge, PortAttacher plug, Supplier<List<IpPrefix>> services, PortHooks hooks) {
+        this.admission = hooks.admission();
+        this.ownership = hooks.ownership();
+        this.guests = hooks.guests();
         this.services = services;
         this.route = route;
         this.search = new AttachmentSearch(route);
@@ -191,14 +188,22 @@ public final class Attacher {
         Set<IpPrefix> gateways = ranges.isEmpty() && wanted.options().routes().isEmpty()
                 ? Set.of()
                 : ContainerEndConfigurer.addresses(route, master);
-        Optional<String> alias = PortAlias.of(wanted, GatewayRecords.of(wanted, gateways));
+        Optional<GuestPort> guest = GuestPort.admit(hostEnd, wanted, guests);
+        Optional<String> alias = PortAlias.of(wanted, GatewayRecords.of(wanted, gateways), guest);
         if (alias.isPresent()) {
             route.links().setAlias(hostEnd.index(), alias.get());
         }
         return inside(namespace, wanted.interfaceName(), (inside, inner) -> {
-                    configure(wanted, hostEnd, host.isNew(), new ContainerEndConfigurer(inside, inner), added);
+                    var end = new ContainerEndConfigurer(inside, inner);
+                    if (guest.filter(it -> !it.isActive()).isPresent()) {
+                        ownership.share(hostEnd, guest.get());
+                        end.configure(wanted, () -> true, added);
+                    } else {
+                        configure(wanted, hostEnd, host.isNew(), end, added);
+                    }
                     if (!ranges.isEmpty()) {
-                        ServiceRoutes.inContainer(inside, inner, ranges, gateways);
+                        ServiceRoutes.inContainer(
+                                inside, inner, ranges, guest.isPresent() ? wanted.gateways() : gateways);
                     }
                     MultiHoming.afterAdding(
                             inside, link -> hostEndOf(link, master).isPresent());
@@ -210,7 +215,8 @@ public final class Attacher {
                             Optional.empty(),
                             wanted.identifier(),
                             wanted.network(),
-                            wanted.pod());
+                            wanted.pod(),
+                            guest);
                 })
                 .orElseThrow(() -> new BridgeException(wanted.interfaceName() + " vanished while being set up"));
     }

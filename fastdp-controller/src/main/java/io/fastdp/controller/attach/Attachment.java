@@ -39,6 +39,7 @@ import java.util.stream.Stream;
  *     the alias
  * @param network the container runtime's network, from the alias
  * @param pod the container's pod, from the alias
+ * @param guest present if a virtual machine can migrate to or from the port, from the alias
  */
 public record Attachment(
         String hostLink,
@@ -48,12 +49,26 @@ public record Attachment(
         Optional<InetAddress> remembered,
         Optional<String> identifier,
         Optional<String> network,
-        Optional<PodRef> pod) {
+        Optional<PodRef> pod,
+        Optional<GuestPort> guest) {
     private static final long MAC_PREFIX = 0x0a58L << 32;
     private static final long MAC_PREFIX_MASK = 0xffffL << 32;
 
     public Attachment {
         prefixes = Set.copyOf(prefixes);
+    }
+
+    /** Creates an attachment without a guest. */
+    public Attachment(
+            String hostLink,
+            LinkIndex hostIndex,
+            MacAddress mac,
+            Set<IpPrefix> prefixes,
+            Optional<InetAddress> remembered,
+            Optional<String> identifier,
+            Optional<String> network,
+            Optional<PodRef> pod) {
+        this(hostLink, hostIndex, mac, prefixes, remembered, identifier, network, pod, Optional.empty());
     }
 
     static Attachment seen(Link hostEnd, MacAddress mac, Set<IpPrefix> prefixes) {
@@ -62,23 +77,25 @@ public record Attachment(
 
     /** Recovers an interface from its host end and its MAC address, without entering the container. */
     public static Attachment remembered(Link hostEnd, MacAddress mac) {
-        return of(
-                hostEnd,
-                mac,
-                PortAlias.read(hostEnd, Word.IPV6)
-                        .flatMap(Attachment::parse)
-                        .map(Set::of)
-                        .orElse(Set.of()),
-                addressOf(mac)
-                        .or(() -> IsolatedSubnets.memberBehind(hostEnd).map(Cidr::address))
-                        .or(() -> PortAlias.read(hostEnd, Word.IPV4)
-                                .flatMap(Attachment::parse)
-                                .map(IpPrefix::address)));
+        return of(hostEnd, mac, recorded(hostEnd, Word.IPV6).map(Set::of).orElse(Set.of()), recordedIpv4(hostEnd, mac));
     }
 
-    private static Optional<IpPrefix> parse(String address) {
+    static Set<InetAddress> recordedAddresses(Link hostEnd, MacAddress mac) {
+        return Stream.concat(
+                        recordedIpv4(hostEnd, mac).stream(),
+                        recorded(hostEnd, Word.IPV6).map(IpPrefix::address).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private static Optional<InetAddress> recordedIpv4(Link hostEnd, MacAddress mac) {
+        return addressOf(mac)
+                .or(() -> IsolatedSubnets.memberBehind(hostEnd).map(Cidr::address))
+                .or(() -> recorded(hostEnd, Word.IPV4).map(IpPrefix::address));
+    }
+
+    private static Optional<IpPrefix> recorded(Link hostEnd, Word word) {
         try {
-            return Optional.of(IpPrefix.parse(address));
+            return PortAlias.read(hostEnd, word).map(IpPrefix::parse);
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // another program has changed the alias
         }
@@ -95,7 +112,8 @@ public record Attachment(
                 PortAlias.read(hostEnd, Word.IDENTIFIER),
                 PortAlias.read(hostEnd, Word.NETWORK),
                 PortAlias.read(hostEnd, Word.POD)
-                        .map(note -> PodRef.ofNote(note, PortAlias.read(hostEnd, Word.POD_NAME))));
+                        .map(note -> PodRef.ofNote(note, PortAlias.read(hostEnd, Word.POD_NAME))),
+                GuestPort.of(hostEnd));
     }
 
     /**
@@ -133,7 +151,24 @@ public record Attachment(
                 remembered.filter(kept),
                 identifier,
                 network,
-                pod);
+                pod,
+                guest);
+    }
+
+    /** Returns a copy without the addresses of a guest that is not here. Its MAC address becomes {@link MacAddress#ZERO}. */
+    Attachment withoutAbsentGuest() {
+        return guest.filter(it -> !it.isActive())
+                .map(absent -> restrictedTo(
+                        mac.equals(absent.mac()) ? MacAddress.ZERO : mac,
+                        address -> !absent.addresses().contains(address)))
+                .orElse(this);
+    }
+
+    /** The addresses of the interface, and those of a guest that is here. */
+    public Set<InetAddress> addressesWithGuest() {
+        return Sets.union(
+                addresses(),
+                guest.filter(GuestPort::isActive).map(GuestPort::addresses).orElse(Set.of()));
     }
 
     /** Whether the operator has attached the container, rather than a container runtime. */

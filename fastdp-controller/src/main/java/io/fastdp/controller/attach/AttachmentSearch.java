@@ -87,7 +87,7 @@ public final class AttachmentSearch {
         Map<LinkIndex, MacAddress> macs = new HashMap<>();
         List<Attachment> found = new ArrayList<>();
         for (Link port : Iterables.concat(hidden)) {
-            MacAddress known = hiddenMacs.get(port.index());
+            MacAddress known = GuestPort.of(port).map(GuestPort::mac).orElse(hiddenMacs.get(port.index()));
             Optional<MacAddress> mac = known != null
                     ? Optional.of(known)
                     : pinnedMacs(bridge.index(), port.index()).stream().findFirst();

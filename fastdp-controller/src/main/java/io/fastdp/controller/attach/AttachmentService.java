@@ -57,7 +57,7 @@ public final class AttachmentService {
      * An attached container.
      *
      * @param addresses in the order in which they were wanted
-     * @param gateway the bridge's address, if the container's routes lead there
+     * @param gateway the bridge's address or the shared gateway, if the container's routes lead there
      */
     public record Attached(List<Cidr> addresses, Optional<Inet4Address> gateway, Attachment attachment) {}
 
@@ -155,13 +155,24 @@ public final class AttachmentService {
                                 request.link().pod(),
                                 request.link().interfaceName(),
                                 each)))
-                .thenCompose(wanted -> assign(transaction, request.identifier(), wanted))
+                .thenCompose(wanted -> attach(transaction, request, wanted)));
+    }
+
+    private CompletionStage<Attached> attach(
+            Transaction<?> transaction, AttachRequest request, List<RequestedAddress> wanted) {
+        Optional<RequestedAddress.Launcher> launcher = wanted.stream()
+                .findFirst()
+                .flatMap(first -> first instanceof RequestedAddress.Given given ? given.launcher() : Optional.empty());
+        InterfaceRequest link =
+                launcher.map(it -> request.link().forGuest(it.role())).orElse(request.link());
+        return assign(transaction, request.identifier(), wanted)
                 .thenCompose(addresses -> gateway(transaction, request.routed(), addresses)
+                        // The host needs an address of its own even to route for a shared gateway.
+                        .thenApply(own -> own.map(launcher.flatMap(RequestedAddress.Launcher::gateway)::orElse))
                         .thenCompose(gateway -> attachInterface(
                                         transaction,
-                                        request.link()
-                                                .with(addresses, gateway, ipv6.filter(any -> request.derivesIpv6())))
-                                .thenApply(made -> new Attached(addresses, gateway, made)))));
+                                        link.with(addresses, gateway, ipv6.filter(any -> request.derivesIpv6())))
+                                .thenApply(made -> new Attached(addresses, gateway, made))));
     }
 
     /**

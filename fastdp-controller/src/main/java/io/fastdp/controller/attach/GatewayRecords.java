@@ -57,7 +57,14 @@ public final class GatewayRecords {
         for (Link port : new AttachmentSearch(route).ports(bridge)) {
             if (PortAlias.read(port, PortAlias.Word.GATEWAY).equals(Optional.of(old.toString()))) {
                 NetlinkCalls.attempt(
-                        () -> route.links().setAlias(port.index(), PortAlias.withGateway(port, next)), Errno.ENODEV);
+                        () -> route.links()
+                                .setAlias(
+                                        port.index(),
+                                        PortAlias.with(
+                                                port,
+                                                PortAlias.Word.GATEWAY,
+                                                next.map(Cidr::toString).orElse(""))),
+                        Errno.ENODEV);
             }
         }
     }

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param network the container runtime's network, if the request comes from a runtime
  * @param options the interface's other settings
  * @param pod the container's pod, if the runtime names it
+ * @param guest present if a virtual machine may migrate to or from the interface
  */
 public record InterfaceRequest(
         String container,
@@ -34,12 +35,26 @@ public record InterfaceRequest(
         Optional<String> identifier,
         Optional<String> network,
         InterfaceOptions options,
-        Optional<PodRef> pod) {
+        Optional<PodRef> pod,
+        Optional<GuestPort.Role> guest) {
     /** Name of the interface inside when none is given. */
     public static final String DEFAULT_INTERFACE = "ethwe";
 
     /** IFNAMSIZ of linux/if.h less the terminating NUL. */
     private static final int MAX_INTERFACE_NAME = 15;
+
+    /** A request for an interface without a guest. */
+    public InterfaceRequest(
+            String container,
+            NamespaceRef namespace,
+            List<Cidr> addresses,
+            String interfaceName,
+            Optional<String> identifier,
+            Optional<String> network,
+            InterfaceOptions options,
+            Optional<PodRef> pod) {
+        this(container, namespace, addresses, interfaceName, identifier, network, options, pod, Optional.empty());
+    }
 
     /** A request that does not come from a container runtime. */
     public InterfaceRequest(
@@ -76,7 +91,13 @@ public record InterfaceRequest(
         InterfaceOptions ofIpv4 = gateway.map(options::via).orElse(options);
         InterfaceOptions routed =
                 range.map(it -> ofIpv4.with(it, others, gateway)).orElse(ofIpv4);
-        return new InterfaceRequest(container, namespace, others, interfaceName, identifier, network, routed, pod);
+        return new InterfaceRequest(
+                container, namespace, others, interfaceName, identifier, network, routed, pod, guest);
+    }
+
+    public InterfaceRequest forGuest(GuestPort.Role role) {
+        return new InterfaceRequest(
+                container, namespace, addresses, interfaceName, identifier, network, options, pod, Optional.of(role));
     }
 
     /** The MAC address of a new interface; empty if it has no IP address and none is requested, so the kernel chooses. */
@@ -89,6 +110,14 @@ public record InterfaceRequest(
         return Stream.concat(
                         addresses.stream().filter(any -> options.ipv4()).map(Cidr::prefix), options.ipv6().stream())
                 .map(IpPrefix::address)
+                .collect(Collectors.toSet());
+    }
+
+    /** The next hops of the routes, each with the prefix length 0, because it routes for any source. */
+    Set<IpPrefix> gateways() {
+        return options.routes().stream()
+                .flatMap(each -> each.gateway().stream())
+                .map(each -> new IpPrefix(each, 0))
                 .collect(Collectors.toSet());
     }
 

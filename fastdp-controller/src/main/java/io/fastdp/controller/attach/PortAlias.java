@@ -5,9 +5,9 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +33,9 @@ final class PortAlias {
         /** Namespace and name, if {@link #POD} is a uid. */
         POD_NAME(6),
         /** The address of the bridge that the container uses as its gateway, with its prefix length. */
-        GATEWAY(7);
+        GATEWAY(7),
+        /** The state and MAC address of a {@link GuestPort}. */
+        GUEST(8);
 
         private final int position;
 
@@ -58,7 +60,7 @@ final class PortAlias {
     }
 
     /** The alias of an interface; empty if it has no identifier, or that is too long. */
-    static Optional<String> of(InterfaceRequest request, Optional<Cidr> gateway) {
+    static Optional<String> of(InterfaceRequest request, Optional<Cidr> gateway, Optional<GuestPort> guest) {
         InterfaceOptions options = request.options();
         return request.identifier()
                 .flatMap(identifier -> fitting(List.of(
@@ -75,13 +77,14 @@ final class PortAlias {
                                         !pod.uid().isEmpty() && !pod.name().isEmpty())
                                 .map(PodRef::toString)
                                 .orElse(""),
-                        gateway.map(Cidr::toString).orElse(""))));
+                        gateway.map(Cidr::toString).orElse(""),
+                        guest.map(GuestPort::word).orElse(""))));
     }
 
-    /** Returns the alias of a port that has a {@link Word#GATEWAY}, with another gateway or none. */
-    static String withGateway(Link hostEnd, Optional<Cidr> gateway) {
+    /** Returns the alias of a port that has this word, with another text for it. */
+    static String with(Link hostEnd, Word word, String text) {
         String[] words = words(hostEnd).orElseThrow();
-        words[Word.GATEWAY.position] = gateway.map(Cidr::toString).orElse("");
+        words[word.position] = text;
         return fitting(List.of(words)).orElseThrow();
     }
 
@@ -103,11 +106,16 @@ final class PortAlias {
         return addresses.findFirst().map(IpPrefix::toString).orElse("");
     }
 
-    /** Omits words from the end until the kernel takes the alias, but none before the pod. */
+    /** Omits words from the end until the kernel takes the alias, but none before the pod. A guest's word stays. */
     private static Optional<String> fitting(List<String> words) {
-        return IntStream.iterate(words.size(), count -> count >= Word.POD.position, count -> count - 1)
-                .mapToObj(count -> (PREFIX + String.join(" ", words.subList(0, count))).stripTrailing())
-                .filter(alias -> alias.getBytes(StandardCharsets.UTF_8).length <= Link.MAX_ALIAS)
-                .findFirst();
+        List<String> kept = new ArrayList<>(words);
+        for (int count = Math.min(words.size(), Word.GUEST.position); count >= Word.POD.position; count--) {
+            String alias = (PREFIX + String.join(" ", kept)).stripTrailing();
+            if (alias.getBytes(StandardCharsets.UTF_8).length <= Link.MAX_ALIAS) {
+                return Optional.of(alias);
+            }
+            kept.set(count - 1, "");
+        }
+        return Optional.empty();
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.controller.attach;
 
 import io.fastdp.ipam.address.Cidr;
+import java.net.Inet4Address;
 import java.util.Optional;
 
 /**
@@ -12,8 +13,20 @@ public sealed interface RequestedAddress {
      * An address that another program assigned; the allocator is not asked.
      *
      * @param address with its prefix length
+     * @param launcher present for the fixed address of a pod that runs a virtual machine
      */
-    record Given(Cidr address) implements RequestedAddress {}
+    record Given(Cidr address, Optional<Launcher> launcher) implements RequestedAddress {
+        public Given(Cidr address) {
+            this(address, Optional.empty());
+        }
+    }
+
+    /**
+     * What a launcher pod gets beside its address.
+     *
+     * @param gateway the address that all nodes answer, in place of this node's own
+     */
+    record Launcher(GuestPort.Role role, Optional<Inet4Address> gateway) {}
 
     /**
      * One particular address.

@@ -3,9 +3,12 @@ package io.fastdp.controller.device;
 import com.google.common.hash.Hashing;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.firewall.RuleOptions;
+import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.RouteNetlink;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -62,7 +65,9 @@ public final class DeviceNames {
     private static final int PLUGIN_ID_LENGTH = 9;
 
     private static final String JOIN_PREFIX = "vethwebl";
-    private static final String JOINED_PREFIX = "vethwebg";
+
+    /** Begins the name of the end that is a port of a joined bridge. */
+    public static final String JOINED_PREFIX = "vethwebg";
     /** Characters of a bridge's name that fit into the names of its pair. */
     private static final int BRIDGE_LENGTH = 7;
 
@@ -151,6 +156,17 @@ public final class DeviceNames {
     /** Whether a link is the port of another bridge that leads to the containers' bridge. */
     public static boolean isJoined(Link link) {
         return link.name().startsWith(JOINED_PREFIX);
+    }
+
+    /** Reads the other bridges of the host that are joined to the network. */
+    public static List<Link> joinedBridges(RouteNetlink route) throws NetlinkException {
+        List<Link> bridges = new ArrayList<>();
+        for (Link end : route.links().ofKind("veth")) {
+            if (isJoined(end) && end.master().isPresent()) {
+                route.links().get(end.master().get()).ifPresent(bridges::add);
+            }
+        }
+        return bridges;
     }
 
     /**

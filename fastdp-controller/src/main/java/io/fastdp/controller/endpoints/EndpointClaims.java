@@ -162,6 +162,16 @@ public final class EndpointClaims {
      */
     public List<EndpointClaim> claimsToAnnounce(
             PeerName self, Map<MacAddress, ImmutableSet<InetAddress>> wanted, OptionalInt mtu, long epochMillis) {
+        return claimsToAnnounce(self, wanted, mtu, epochMillis, Set.of());
+    }
+
+    /** The same, but the claims on {@linkplain EndpointGossip#setInherited inherited} addresses only follow this node's earlier ones. */
+    List<EndpointClaim> claimsToAnnounce(
+            PeerName self,
+            Map<MacAddress, ImmutableSet<InetAddress>> wanted,
+            OptionalInt mtu,
+            long epochMillis,
+            Set<MacAddress> inherited) {
         List<EndpointClaim> made = new ArrayList<>();
         Map<MacAddress, ImmutableSet<InetAddress>> present = new LinkedHashMap<>(wanted);
         present.put(MacAddress.ZERO, EndpointClaim.encodeMtu(mtu));
@@ -171,9 +181,16 @@ public final class EndpointClaims {
             boolean isCurrent = known != null
                     && known.present()
                     && known.addresses().equals(addresses)
-                    && Long.compareUnsigned(known.version(), newestVersion(self, mac)) >= 0;
-            if (!isCurrent) {
-                made.add(new EndpointClaim(self, mac, nextVersion(self, mac, epochMillis), true, addresses));
+                    && (inherited.contains(mac)
+                            || Long.compareUnsigned(known.version(), newestVersion(self, mac)) >= 0);
+            boolean wasYielded = inherited.contains(mac)
+                    && known != null
+                    && !known.present()
+                    && locate(mac).isPresent();
+            if (!isCurrent && !wasYielded) {
+                long own = known == null ? 0 : known.version();
+                long version = inherited.contains(mac) ? own + 1 : nextVersion(self, mac, epochMillis);
+                made.add(new EndpointClaim(self, mac, version, true, addresses));
             }
         });
         for (EndpointClaim claim : of(self).values()) {

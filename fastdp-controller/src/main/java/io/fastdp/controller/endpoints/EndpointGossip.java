@@ -58,6 +58,7 @@ public final class EndpointGossip implements ComparedGossiper {
     private final AtomicReference<OptionalInt> mtu;
     private final AtomicLong malformed = new AtomicLong();
     private final TableOverflow overflow;
+    private volatile Set<MacAddress> inherited = Set.of();
 
     /** The last digest of each peer's claims. Confined to the mesh loop. */
     private Map<PeerName, Digest> digests = Map.of();
@@ -99,6 +100,14 @@ public final class EndpointGossip implements ComparedGossiper {
     /** The number of received payloads that could not be decoded. */
     public long malformed() {
         return malformed.get();
+    }
+
+    /**
+     * Replaces the guests that only an earlier agent has seen arrive here. They may have left since, so this node's claims on them do not outrank later
+     * ones of other nodes. Call this before the first {@link #announce}.
+     */
+    public void setInherited(Set<MacAddress> guests) {
+        inherited = Set.copyOf(guests);
     }
 
     /**
@@ -233,8 +242,9 @@ public final class EndpointGossip implements ComparedGossiper {
         if (wanted.isEmpty()) {
             return List.of();
         }
-        List<EndpointClaim> made =
-                claims().claimsToAnnounce(self, wanted.get().endpoints(), requireNonNull(mtu.get()), clock.millis());
+        List<EndpointClaim> made = claims().claimsToAnnounce(
+                        self, wanted.get().endpoints(), requireNonNull(mtu.get()), clock.millis(), inherited);
+
         if (!made.isEmpty()) {
             mergeAndNotify(known -> known.mergeOwn(made));
             wanted.get().channel().broadcast(new ClaimBatch(made));

@@ -332,6 +332,11 @@ public final class ForwardingStateMachine {
         EndpointTable claimed = state.endpoints().withRemote(event.claims(), state.self());
         Set<MacAddress> moved = claimed.local().keySet().stream()
                 .filter(mac -> claimed.remote().containsKey(mac) && !isBridge(mac))
+                // Claims that were queued before this node announced an arrival still show the address at its old node.
+                .filter(mac -> event.claims().isClaimedBy(state.self(), mac)
+                        || !claimed.remote()
+                                .peerOf(mac)
+                                .equals(state.endpoints().remote().peerOf(mac)))
                 .collect(ImmutableSet.toImmutableSet());
         List<Effect> effects = new ArrayList<>();
         for (MacAddress mac : moved) {

@@ -52,6 +52,7 @@ public final class HostGateway implements HostAttachment, Closeable {
     private final NetworkRole role;
     private final GatewayIpv6Addresses ipv6;
     private final HostOnlyFilter hostOnly;
+    private final JoinedBridgeTracking tracking;
     private final IsolatedSubnets isolation;
     private boolean joined;
     private Supplier<CompletionStage<?>> listener = () -> CompletableFuture.completedFuture(true);
@@ -64,6 +65,7 @@ public final class HostGateway implements HostAttachment, Closeable {
         exposures = new ExposedAddressStore(
                 new StateFile(AgentFile.EXPOSED.path(config.identity().dbPrefix())));
         hostOnly = new HostOnlyFilter(config, kernel);
+        tracking = new JoinedBridgeTracking(kernel);
         isolation = config.ipam().isolation();
         bridge = config.datapath().bridge();
     }
@@ -158,6 +160,7 @@ public final class HostGateway implements HostAttachment, Closeable {
      */
     public synchronized boolean repair(Attacher attacher, RepairBackoff backoff) throws IOException {
         hostOnly.repair(exposures.all());
+        exemptJoinedBridges();
         List<String> missing = new ArrayList<>();
         try {
             BestEffort.run(addresses(), each -> {
@@ -274,6 +277,7 @@ public final class HostGateway implements HostAttachment, Closeable {
     @Override
     public synchronized void close() {
         hostOnly.close();
+        tracking.close();
     }
 
     @Override
@@ -309,12 +313,25 @@ public final class HostGateway implements HostAttachment, Closeable {
     }
 
     private List<IpPrefix> addresses() {
+        return addresses(any -> true);
+    }
+
+    private List<IpPrefix> addresses(Predicate<ExposedAddress> which) {
         return exposures.all().stream()
+                .filter(which)
                 .flatMap(each -> Stream.concat(Stream.of(each.address().prefix()), ipv6.of(each.address()).stream()))
                 .toList();
     }
 
+    private void exemptJoinedBridges() {
+        tracking.reconcile(addresses(each -> joined && each.masquerade()).stream()
+                .map(IpPrefix::subnet)
+                .distinct()
+                .toList());
+    }
+
     private CompletionStage<Boolean> changed(boolean result) {
+        exemptJoinedBridges();
         addressListener.accept(addresses());
         return listener.get().thenApply(done -> result);
     }

@@ -1,5 +1,6 @@
 package io.fastdp.controller.kernel;
 
+import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import io.fastdp.base.concurrent.LatestValue;
 import io.fastdp.base.concurrent.Threads;
@@ -91,6 +92,7 @@ public final class KernelProgrammer implements AutoCloseable {
     private ReachableEndpoints wantedEndpoints = ReachableEndpoints.NONE;
     private ReachableEndpoints currentEndpoints = ReachableEndpoints.NONE;
     private boolean lostNeighbours;
+    private volatile List<BridgeEndpoint> anycast = List.of();
     private volatile Runnable onChange = () -> {};
 
     /**
@@ -188,6 +190,22 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Sets an action that runs on the programmer's thread when a plan may have changed how packets are forwarded. */
     public void onChange(Runnable action) {
         onChange = action;
+    }
+
+    /** Has the bridge answer ARP and neighbour discovery for addresses that no node announces; queued behind other work. */
+    public void answerFor(List<BridgeEndpoint> endpoints) {
+        if (!endpoints.equals(anycast)) {
+            anycast = endpoints;
+            run("neighbours", () -> {
+                if (!wantedEndpoints.bridge().isZero()) {
+                    neighbours.converge(allEndpoints());
+                }
+            });
+        }
+    }
+
+    private Iterable<BridgeEndpoint> allEndpoints() {
+        return Iterables.concat(wantedEndpoints.all(), anycast);
     }
 
     /** Queues a plan. It replaces an older one that is still waiting. */
@@ -416,7 +434,7 @@ public final class KernelProgrammer implements AutoCloseable {
     public void auditNeighbours() throws NetlinkException {
         convergeNeighbours();
         neighbours.reread();
-        int missing = neighbours.converge(wantedEndpoints.all());
+        int missing = neighbours.converge(allEndpoints());
         if (missing > 0 && !lostNeighbours) {
             LOG.info("Restored {} neighbour and forwarding entries that the bridge had lost", missing);
         }
@@ -429,7 +447,7 @@ public final class KernelProgrammer implements AutoCloseable {
         List<BridgeEndpoint> put = wantedEndpoints.among(changed);
         List<BridgeEndpoint> removed = currentEndpoints.among(changed);
         if (!put.equals(removed) && !neighbours.change(put, removed)) {
-            neighbours.converge(wantedEndpoints.all());
+            neighbours.converge(allEndpoints());
         }
         currentEndpoints = wantedEndpoints;
     }

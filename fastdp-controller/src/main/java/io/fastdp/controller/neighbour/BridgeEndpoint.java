@@ -23,7 +23,9 @@ public record BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkInd
         /** A peer in the mesh. */
         REMOTE,
         /** A peer that the mesh has lost, and that therefore cannot withdraw an address. */
-        HELD
+        HELD,
+        /** Every node. No container's claim displaces such an address. */
+        ANYCAST
     }
 
     public BridgeEndpoint {

@@ -1,5 +1,6 @@
 package io.fastdp.controller.neighbour;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.base.collect.PackedKeyMap;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
@@ -51,6 +52,10 @@ record NeighbourTable(
                         neighbours.merge(address, endpoint.mac(), (a, b) -> a.compareTo(b) <= 0 ? a : b);
                     }
                 }
+            }
+            for (BridgeEndpoint endpoint :
+                    Iterables.filter(endpoints, each -> each.location() == BridgeEndpoint.Location.ANYCAST)) {
+                endpoint.addresses().forEach(address -> neighbours.put(address, endpoint.mac()));
             }
         }
         return new NeighbourTable(neighbours, remote, contested);

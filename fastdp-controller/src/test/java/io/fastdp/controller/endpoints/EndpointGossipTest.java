@@ -305,4 +305,17 @@ class EndpointGossipTest {
             throw new AssertionError("the mesh gossips by itself");
         }
     }
+
+    @Test
+    void inheritedGuestIsNotTakenFromTheNodeToWhichItHasMoved() {
+        gossip.setInherited(wanted(7).keySet());
+
+        gossip.announce(channel, wanted(7));
+        gossip.onGossip(payload(present(2, 7, 50)));
+        gossip.announce(channel, wanted(7));
+
+        assertThat(gossip.claims().endpoints(wanted(7).keySet()).values())
+                .extracting(Endpoint::peer)
+                .containsExactly(peer(2));
+    }
 }

@@ -115,6 +115,15 @@ class EndpointTableTest {
     }
 
     @Test
+    void claimsThatPredateAnArrivalDoNotUndoIt() {
+        scene.announceAt(1, 2, POD);
+        scene.on(new AgentEvent.LocalSeen(POD));
+
+        assertThat(scene.announceAt(1, 3, MacAddress.of(0x99))).isEmpty();
+        assertThat(locals()).contains(POD.toString());
+    }
+
+    @Test
     void anAddressThatAnotherPeerClaimsLaterIsYieldedAndLogged() {
         attached(POD, POD_IP);
 

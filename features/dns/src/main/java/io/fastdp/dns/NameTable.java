@@ -41,6 +41,9 @@ public final class NameTable implements Gossiper {
     /** Once the table has this many entries, new ones from other peers are ignored. */
     static final int MAX_ENTRIES = 200_000;
 
+    /** Stands for the container of a reserved address. */
+    private static final String RESERVED = "reserved";
+
     private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}\\..*");
 
     /**
@@ -64,6 +67,7 @@ public final class NameTable implements Gossiper {
     private final SetMultimap<Inet4Address, NameEntry> byAddress = HashMultimap.create();
     private Consumer<GossipData> broadcast = data -> {};
     private int size;
+    private volatile List<NameEntry> reserved = List.of();
     private long ownChanges;
     private long changes;
 
@@ -117,6 +121,16 @@ public final class NameTable implements Gossiper {
         if (known == null || !known.isLive()) {
             publish(List.of(known == null ? key : key.with(known.version() + 1, 0)));
         }
+    }
+
+    /** Replaces the names of the addresses that all nodes have reserved. They are neither gossiped nor saved here. */
+    public synchronized void setReserved(Map<Inet4Address, String> hostnames) {
+        reserved.forEach(this::unindex);
+        reserved = hostnames.entrySet().stream()
+                .map(each -> new NameEntry(each.getValue(), self, RESERVED, each.getKey(), 0, 0))
+                .toList();
+        reserved.forEach(this::index);
+        changes++;
     }
 
     /** Removes the matching names of this node. */
@@ -216,7 +230,7 @@ public final class NameTable implements Gossiper {
 
     /** All entries including tombstones, sorted by name. */
     public List<NameEntry> all() {
-        return of(peer -> true).stream()
+        return Stream.concat(of(peer -> true).stream(), reserved.stream())
                 .sorted(Comparator.comparing((NameEntry each) -> DomainNames.canonical(each.hostname()))
                         .thenComparing(NameEntry.ORDER))
                 .toList();
@@ -285,11 +299,15 @@ public final class NameTable implements Gossiper {
         changes++;
         ownChanges += entry.origin().equals(self) ? 1 : 0;
         if (entry.isLive()) {
-            String name = DomainNames.canonical(entry.hostname());
-            byName.put(name, entry);
-            bySuffix.add(name);
-            byAddress.put(entry.address(), entry);
+            index(entry);
         }
+    }
+
+    private void index(NameEntry entry) {
+        String name = DomainNames.canonical(entry.hostname());
+        byName.put(name, entry);
+        bySuffix.add(name);
+        byAddress.put(entry.address(), entry);
     }
 
     private void drop(NameEntry entry) {
@@ -297,13 +315,17 @@ public final class NameTable implements Gossiper {
         if (known != null) {
             size--;
             changes++;
-            String name = DomainNames.canonical(known.hostname());
-            byName.remove(name, known);
-            if (!byName.containsKey(name)) {
-                bySuffix.remove(name);
-            }
-            byAddress.remove(known.address(), known);
+            unindex(known);
         }
+    }
+
+    private void unindex(NameEntry entry) {
+        String name = DomainNames.canonical(entry.hostname());
+        byName.remove(name, entry);
+        if (!byName.containsKey(name)) {
+            bySuffix.remove(name);
+        }
+        byAddress.remove(entry.address(), entry);
     }
 
     @Override

@@ -16,8 +16,13 @@ import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.fixed.gossip.AddressUseGossip;
 import io.fastdp.fixed.gossip.Holder;
 import io.fastdp.fixed.pod.Grant;
+import io.fastdp.fixed.reserved.GatewaySource;
+import io.fastdp.fixed.reserved.ReservationTable;
+import io.fastdp.fixed.reserved.Reservations;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Span;
+import io.fastdp.ipam.address.Spans;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.mesh.Mesh;
@@ -29,9 +34,11 @@ import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.mesh.topology.Topology;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.Closeable;
+import java.io.IOException;
 import java.net.Inet4Address;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,7 +59,7 @@ import java.util.stream.Stream;
  * announcements of all nodes on to the allocator and to network policies. On Kubernetes, {@link PodAddresses} gives the
  * addresses to pods. Thread-safe.
  */
-public final class FixedAddresses implements Closeable {
+public final class FixedAddresses implements Reservations.Range, Closeable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     /** The interval while nothing waits for a timeout, in case a change was missed. */
@@ -101,6 +108,7 @@ public final class FixedAddresses implements Closeable {
             Optional<Ipv6Range> ipv6,
             AttachedContainers attached,
             Supplier<List<IpPrefix>> services,
+            ReservationTable reserved,
             OpenProblems problems) {}
 
     /**
@@ -125,6 +133,7 @@ public final class FixedAddresses implements Closeable {
         node.problems().watch(gossip.overflow());
         this.channel = node.mesh().channel(AddressUseGossip.CHANNEL, gossip);
         node.attached().follow(all -> changed());
+        node.reserved().follow(this::changed);
         node.mesh().addListener(event -> {
             if (event instanceof MeshEvent.ViewChanged) {
                 changed();
@@ -148,9 +157,14 @@ public final class FixedAddresses implements Closeable {
      * @return who decides the addresses of pods; empty without an API server
      */
     public Optional<FixedAddressSource> start(
-            Optional<ApiServerClient> api, StateFile allowed, PodPolicies policies, GrantTransport transport) {
+            Optional<ApiServerClient> api,
+            StateFile allowed,
+            PodPolicies policies,
+            GrantTransport transport,
+            GatewaySource gateway) {
         GrantConfirmations confirmations = new GrantConfirmations(transport, () -> view.nodes(), CONFIRMATION_TIMEOUT);
-        pods = api.map(client -> new PodAddresses(this, node, client, allowed, policies, confirmations));
+        pods = api.map(client -> new PodAddresses(this, node, client, allowed, policies, confirmations, gateway));
+        tellAllocator();
 
         // The thread's own requests renew the allocator's status too.
         node.allocator().listen(next -> {
@@ -164,12 +178,45 @@ public final class FixedAddresses implements Closeable {
 
     /** Returns the latest snapshot, without blocking. */
     public FixedStatus status() {
-        return view.status();
+        FixedStatus now = view.status();
+        return new FixedStatus(
+                range, now.holders(), now.mismatch(), node.reserved().all());
     }
 
-    /** Whether the explicit claims of the other nodes are known. */
-    boolean isComplete() {
-        return view.isComplete();
+    @Override
+    public Cidr network() {
+        return range;
+    }
+
+    @Override
+    public List<Span> unusable() {
+        return unusable(node.allocator().status().defaultSubnet());
+    }
+
+    List<Span> unusable(Cidr subnet) {
+        List<Span> all = new ArrayList<>();
+        Cidr.ipv4(node.services().get()).forEach(services -> all.add(Span.of(services)));
+        Stream.of(subnet, node.allocator().status().range())
+                .map(Span::of)
+                .filter(each -> each.size() > 2)
+                .forEach(each -> {
+                    all.add(Span.ofAddress(each.start()));
+                    all.add(Span.ofAddress(each.end() - 1));
+                });
+        return Spans.join(all);
+    }
+
+    @Override
+    public List<AddressUse> containers() throws IOException {
+        requireComplete();
+        return uses(any -> true).toList();
+    }
+
+    /** Fails unless the explicit claims of the other nodes are known. */
+    void requireComplete() throws IOException {
+        if (!view.isComplete()) {
+            throw new IOException("not all nodes have said yet which fixed addresses they use");
+        }
     }
 
     /** Announces a pod's address before the pod can send from it. */
@@ -195,7 +242,7 @@ public final class FixedAddresses implements Closeable {
         if (pods.isPresent()) {
             pods.get().forget(grant.replaced()).toCompletableFuture().get();
         }
-        return status().holders().stream()
+        return status().holdersWithReserved().stream()
                 .filter(each -> each.use().address().equals(grant.address())
                         && each.use().pod().isEmpty())
                 .map(Holder::toString)
@@ -214,7 +261,7 @@ public final class FixedAddresses implements Closeable {
     private void run() throws InterruptedException, ExecutionException, TimeoutException {
         while (loop.nextRound()) {
             update();
-            boolean isIdle = pods.isEmpty() && isComplete() && confirmed.isEmpty();
+            boolean isIdle = pods.isEmpty() && view.isComplete() && confirmed.isEmpty();
             if (loop.awaitChange(isIdle ? IDLE_INTERVAL : INTERVAL)) {
                 loop.pause(MIN_INTERVAL);
             }
@@ -294,7 +341,10 @@ public final class FixedAddresses implements Closeable {
 
     private synchronized void tellAllocator() {
         Map<Inet4Address, String> held = new HashMap<>();
-        uses(any -> true).filter(AddressUse::isFixed).forEach(each -> held.put(each.address(), each.holder()));
+        uses(any -> true).filter(AddressUse::isFixed).forEach(each -> held.put(each.address(), "pod " + each.holder()));
+        node.reserved()
+                .all()
+                .forEach(each -> held.put(each.address(), each.toHolder().toString()));
         if (!held.equals(toldAllocator)) {
             toldAllocator = held;
             node.allocator().post(new AllocatorEvent.FixedRangeChanged(range, held));

@@ -9,6 +9,7 @@ import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.FixedAddressSource;
+import io.fastdp.controller.attach.GuestPort;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.controller.state.StateFile;
@@ -19,17 +20,16 @@ import io.fastdp.fixed.pod.Grant;
 import io.fastdp.fixed.pod.KubernetesPodApi;
 import io.fastdp.fixed.pod.PodApi;
 import io.fastdp.fixed.pod.Refusal;
+import io.fastdp.fixed.reserved.GatewaySource;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.ipam.address.Span;
-import io.fastdp.ipam.address.Spans;
+import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +69,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
     private final StaticPods staticPods;
     private final PodPolicies policies;
     private final GrantConfirmations confirmations;
+    private final GatewaySource gateways;
     private final ExecutorService threads = Threads.pool("fastdp-fixed-api", THREADS, Integer.MAX_VALUE);
     /** The uids of pods without the annotation, which may restart while the API server is unreachable. */
     private final Cache<String, Boolean> ordinary =
@@ -82,13 +83,15 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             ApiServerClient api,
             StateFile allowed,
             PodPolicies policies,
-            GrantConfirmations confirmations) {
+            GrantConfirmations confirmations,
+            GatewaySource gateways) {
+        this.gateways = gateways;
         this.confirmations = confirmations;
         this.fixed = fixed;
         this.node = node;
         this.policies = policies;
         this.cluster = new KubernetesPodApi(api);
-        this.arbiter = new Arbiter(cluster, () -> fixed.status().holders());
+        this.arbiter = new Arbiter(cluster, () -> fixed.status().holdersWithReserved());
         this.guard = new VacantAddressGuard(
                 fixed.status().range(),
                 api,
@@ -243,24 +246,45 @@ final class PodAddresses implements FixedAddressSource, Closeable {
 
         private CompletionStage<RequestedAddress> claim(AddressRequest request) throws IOException {
             request.requireAllowed(cluster.allowed(ref.namespace()));
-            if (!fixed.isComplete()) {
-                throw new IOException("not all nodes have said yet which fixed addresses they use");
-            }
+            fixed.requireComplete();
             AllocatorStatus ipam = node.allocator().status();
             Cidr subnet = named(wanted)
                     .or(() -> wanted instanceof RequestedAddress.Free free ? free.subnet() : Optional.empty())
                     .orElse(ipam.defaultSubnet());
-            Grant grant = arbiter.claim(request.without(reserved(subnet, ipam.range())));
+            Grant grant = arbiter.claim(request.without(fixed.unusable(subnet)));
             Inet4Address address = grant.address();
-            return confirmations.await(grant).thenCompose(claimant -> {
-                if (claimant.isPresent()) {
-                    return CompletableFuture.failedFuture(
-                            Refusal.taken(address.getHostAddress() + " is held by " + claimant.get()));
-                }
-                fixed.granted(AddressUse.of(address, request.pod()));
-                int length = (subnet.contains(address) ? subnet : ipam.range()).prefixLength();
-                return CompletableFuture.completedFuture(new RequestedAddress.Given(new Cidr(address, length)));
-            });
+            Map<String, String> everUsed =
+                    request.guest().isPresent() ? cluster.table().entries() : Map.of();
+            return confirmations
+                    .await(grant)
+                    .thenComposeAsync(
+                            claimant -> {
+                                if (claimant.isPresent()) {
+                                    return CompletableFuture.failedFuture(
+                                            Refusal.taken(address.getHostAddress() + " is held by " + claimant.get()));
+                                }
+                                fixed.granted(AddressUse.of(address, request.pod()));
+                                int length = (subnet.contains(address) ? subnet : ipam.range()).prefixLength();
+                                Optional<RequestedAddress.Launcher> launcher = request.guest()
+                                        .map(any -> new RequestedAddress.Launcher(
+                                                grant.isShared()
+                                                        ? GuestPort.Role.SECOND_LAUNCHER
+                                                        : GuestPort.Role.FIRST_LAUNCHER,
+                                                gateway(each -> request.contains(each)
+                                                        || everUsed.containsKey(Ipv4.format(each)))));
+                                return CompletableFuture.completedFuture(
+                                        new RequestedAddress.Given(new Cidr(address, length), launcher));
+                            },
+                            threads);
+        }
+
+        private Optional<Inet4Address> gateway(LongPredicate isWanted) {
+            try {
+                return Optional.of(gateways.gateway(isWanted));
+            } catch (IOException e) {
+                LOG.warn("The guest of pod {} gets a gateway that ends with this node: {}", ref, e.getMessage());
+                return Optional.empty();
+            }
         }
 
         private void report(PodApi.Pod pod, Refusal refusal) {
@@ -274,16 +298,6 @@ final class PodAddresses implements FixedAddressSource, Closeable {
                 LOG.debug("Cannot create an event on pod {}: {}", ref, e.getMessage());
             }
         }
-    }
-
-    private List<Span> reserved(Cidr... subnets) {
-        List<Span> all = new ArrayList<>();
-        Cidr.ipv4(node.services().get()).forEach(services -> all.add(Span.of(services)));
-        Stream.of(subnets).map(Span::of).filter(each -> each.size() > 2).forEach(each -> {
-            all.add(Span.ofAddress(each.start()));
-            all.add(Span.ofAddress(each.end() - 1));
-        });
-        return Spans.join(all);
     }
 
     @Override

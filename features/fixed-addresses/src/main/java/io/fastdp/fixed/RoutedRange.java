@@ -94,7 +94,7 @@ public final class RoutedRange implements AttachedContainers.Listener, Closeable
 
     private Set<FieldValue> addressesOf(List<Attachment> containers) {
         return containers.stream()
-                .flatMap(each -> each.addresses().stream())
+                .flatMap(each -> each.addressesWithGuest().stream())
                 .filter(fixed.prefix()::contains)
                 .map(FieldValue::address)
                 .collect(Collectors.toSet());

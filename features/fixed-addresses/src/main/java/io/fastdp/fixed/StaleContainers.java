@@ -62,7 +62,11 @@ final class StaleContainers {
     private void detachIfGone(Attachment container, PodRef pod) {
         try {
             if (!cluster.isAlive(pod)) {
-                LOG.warn("Detaching the container of the deleted pod {}, because another pod has its address", pod);
+                if (container.guest().isPresent()) {
+                    LOG.info("Detaching the launcher pod {}, which has ended", pod);
+                } else {
+                    LOG.warn("Detaching the container of the deleted pod {}, because another pod has its address", pod);
+                }
                 // The identifier names one sandbox, whereas a port's name can be reused.
                 container.identifier().ifPresent(ports::removeInterfaces);
             }

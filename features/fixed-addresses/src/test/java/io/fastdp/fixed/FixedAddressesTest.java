@@ -56,7 +56,7 @@ class FixedAddressesTest {
         Mesh mesh = mock(Mesh.class, RETURNS_MOCKS);
         when(mesh.view()).thenReturn(new MeshHarness(1).start(1).mesh().view());
         var node = new FixedAddresses.Node(
-                mesh, allocator, mock(), Optional.empty(), mock(), List::of, new OpenProblems());
+                mesh, allocator, mock(), Optional.empty(), mock(), List::of, mock(), new OpenProblems());
         ArgumentCaptor<Gossiper> channel = ArgumentCaptor.captor();
         FixedAddresses before = new FixedAddresses(RANGE, file(), node);
         verify(mesh).channel(eq(AddressUseGossip.CHANNEL), channel.capture());
@@ -90,10 +90,11 @@ class FixedAddressesTest {
         Mesh mesh = new MeshHarness(1).start(1).mesh();
         Mesh unstarted = mock(Mesh.class, RETURNS_MOCKS);
         when(unstarted.view()).thenReturn(mesh.view());
-        var node = new FixedAddresses.Node(unstarted, allocator, mock(), Optional.empty(), mock(), List::of, problems);
+        var node = new FixedAddresses.Node(
+                unstarted, allocator, mock(), Optional.empty(), mock(), List::of, mock(), problems);
 
         try (FixedAddresses fixed = new FixedAddresses(RANGE, file(), node)) {
-            fixed.start(Optional.empty(), mock(), mock(), mock());
+            fixed.start(Optional.empty(), mock(), mock(), mock(), mock());
             while (fixed.status().holders().isEmpty()) {
                 Thread.sleep(10);
             }

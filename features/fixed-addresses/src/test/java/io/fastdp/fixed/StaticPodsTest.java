@@ -60,7 +60,12 @@ class StaticPodsTest {
         pods.examine(Set.of(STATIC), Runnable::run);
         when(api.pod("shop", "web-node01"))
                 .thenReturn(Optional.of(new PodApi.Pod(
-                        STATIC, "mirror", Map.of(PodApi.ADDRESS, "10.47.0.1"), OptionalInt.empty(), false)));
+                        STATIC,
+                        "mirror",
+                        Map.of(PodApi.ADDRESS, "10.47.0.1"),
+                        OptionalInt.empty(),
+                        false,
+                        Optional.empty())));
 
         now = StaticPods.CHECK_INTERVAL;
         pods.examine(Set.of(STATIC), Runnable::run);

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * chain sources        from another node, or port and source match → accept; a pod's port → goto from-pod
- * chain from-pod       ARP from the pod's address or from none → accept
+ * chain from-pod       ARP from the pod's address or from none, and RARP → accept
  *                      from a link-local address → accept, or goto between-pods if limited; goto refuse-source
  * chain unrouted       from or to a link-local address → goto between-pods
  * chain between-pods   neighbour discovery or multicast → accept; from or to an isolated pod → drop
@@ -150,7 +150,9 @@ record AntiSpoofingTable(CompilerSettings settings) {
         List<Rule> rules = new ArrayList<>(List.of(
                 Rule.of(NftVerdict.ACCEPT, arp, Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.ARP_SENDER)),
                 // ARP probes, which check whether an address is free.
-                Rule.of(NftVerdict.ACCEPT, arp, Match.noBit(Field.ARP_SENDER, -1))));
+                Rule.of(NftVerdict.ACCEPT, arp, Match.noBit(Field.ARP_SENDER, -1)),
+                // A hypervisor announces a migrated guest by RARP, which claims no IP address.
+                Rule.of(NftVerdict.ACCEPT, Match.is(Field.ETHER_TYPE, EtherTypes.RARP))));
         if (!settings.allowMulticast()) {
             rules.addAll(FilterChains.neighbourDiscovery(NftVerdict.ACCEPT));
             // Pods may still receive multicast, so snooping must hear their reports. They reach only the host.

@@ -15,6 +15,7 @@ import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.table.Rule;
 import io.fastdp.policy.table.RuleAction;
 import io.fastdp.policy.table.SetSpec;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -39,9 +40,9 @@ import java.util.Set;
  * chain refuse-egress          stray → drop or reset; hairpin → accept; log, count and drop
  * chain refuse-unknown-egress  log, count and drop
  * chain open                   invalid → goto refuse-stray; goto allowed
- * chain allowed                TCP without SYN → goto reset-stray; accept
+ * chain allowed                of a migrated guest → accept; TCP without SYN → goto reset-stray; accept
  * chain refuse-stray           count and drop
- * chain reset-stray            count, and answer with a TCP reset
+ * chain reset-stray            count; from a migrated guest → drop; answer with a TCP reset
  * </pre>
  */
 record FilterChains(CompilerSettings settings) {
@@ -111,15 +112,29 @@ record FilterChains(CompilerSettings settings) {
             chains.add(refusing(unknown(type), type + " of an unknown pod", List.of()));
         }
         chains.add(Chain.of(OPEN, open(List.of())));
-        chains.add(Chain.of(ALLOWED, List.of(nonSyn(RESET), Rule.of(NftVerdict.ACCEPT))));
-        chains.add(Chain.of(
-                RESET,
-                List.of(
-                        Rule.of(new RuleAction.Count(STRAY)),
-                        Rule.of(new RuleAction.Reset(Field.IPV4_DESTINATION)),
-                        Rule.of(new RuleAction.Reset(Field.IPV6_DESTINATION)))));
+
         chains.add(Chain.of(STRAY, List.of(Rule.of(new RuleAction.Count(STRAY)), Rule.of(NftVerdict.DROP))));
         return chains;
+    }
+
+    /**
+     * Adds the chains that decide on a TCP segment whose connection is not tracked. A migrated guest brings such connections along. Its segment is
+     * accepted where a SYN would be, and conntrack picks the connection up. Any other segment of it is dropped without a reset.
+     */
+    static void addPickupChains(TableParts table, Collection<IpVersion> families, List<InetAddress> guests) {
+        List<Rule> allowed = new ArrayList<>();
+        List<Rule> reset = new ArrayList<>(List.of(Rule.of(new RuleAction.Count(STRAY))));
+        for (IpVersion family : guests.isEmpty() ? List.<IpVersion>of() : families) {
+            String set = table.add(TableParts.addresses("guests" + family.number(), guests, family));
+            allowed.add(Rule.of(NftVerdict.ACCEPT, Match.in(set, Field.source(family))));
+            allowed.add(Rule.of(NftVerdict.ACCEPT, Match.in(set, Field.destination(family))));
+            reset.add(Rule.of(NftVerdict.DROP, Match.in(set, Field.source(family))));
+        }
+        allowed.addAll(List.of(nonSyn(RESET), Rule.of(NftVerdict.ACCEPT)));
+        reset.add(Rule.of(new RuleAction.Reset(Field.IPV4_DESTINATION)));
+        reset.add(Rule.of(new RuleAction.Reset(Field.IPV6_DESTINATION)));
+        table.add(Chain.of(ALLOWED, allowed));
+        table.add(Chain.of(RESET, reset));
     }
 
     /**
@@ -267,8 +282,8 @@ record FilterChains(CompilerSettings settings) {
      * would create a new conntrack entry, perhaps in a direction that is allowed. A local pod always gets a reset.
      * Other senders get one only from pods that they may reach, so that they cannot scan for the rest.
      */
-    static List<Rule> strayPacketRules(PolicyType type) {
-        return type == PolicyType.EGRESS ? List.of(invalid(), nonSyn(RESET)) : List.of(invalid());
+    static List<Rule> strayPacketRules(PolicyType type, boolean resumes) {
+        return type == PolicyType.EGRESS && !resumes ? List.of(invalid(), nonSyn(RESET)) : List.of(invalid());
     }
 
     /** Rules that give a verdict to the packets that cannot start a connection. */

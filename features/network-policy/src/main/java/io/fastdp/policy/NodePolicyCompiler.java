@@ -68,13 +68,14 @@ final class NodePolicyCompiler {
     private final CompilerSettings settings;
     private final FilterChains filter;
     private final AntiSpoofingTable guard;
-    private final PodFilter.Compiler isolations = new PodFilter.Compiler();
+    private final PodFilter.Compiler isolations;
 
     private final TierCompiler tiers;
 
     NodePolicyCompiler(CompilerSettings settings, ClusterNodes nodes) {
         this.tiers = new TierCompiler(nodes);
         this.settings = settings;
+        this.isolations = new PodFilter.Compiler(settings);
         this.filter = new FilterChains(settings);
         this.guard = new AntiSpoofingTable(settings);
     }
@@ -273,6 +274,7 @@ final class NodePolicyCompiler {
                         network.put(family, set.name());
                     });
             filter.chains(families, ownSets, hasTiers()).forEach(table::add);
+            FilterChains.addPickupChains(table, families, addresses(each -> settings.resumes(each.pod())));
             BaseChains base = new BaseChains(
                     network, network.containsKey(IpVersion.IPV4) ? Optional.of(ipv4OfPods()) : Optional.empty(), names);
             if (restrictsEgress()) {

@@ -59,10 +59,15 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
         private record Compiled(
                 NetworkPolicy policy, Set<IpVersion> families, List<NodeSourceAddress> nodes, PolicyChain chain) {}
 
+        private final CompilerSettings settings;
         private Map<NamespacedName, CacheEntry> pods = new HashMap<>();
         private Map<NamespacedName, CacheEntry> usedPods = new HashMap<>();
         /** By the names of their chains, without the version. */
         private final Map<String, Compiled> policies = new HashMap<>();
+
+        Compiler(CompilerSettings settings) {
+            this.settings = settings;
+        }
 
         /**
          * The rules of a pod.
@@ -122,7 +127,7 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
                     || isolating.stream().anyMatch(each -> inputs.refused().contains(each.name()))) {
                 return Side.of(/* isIsolated= */ true, NftVerdict.goTo(FilterChains.refusal(type)));
             }
-            Chain joined = joined(type, asked);
+            Chain joined = joined(type, asked, settings.resumes(inputs.member()));
             return new Side(/* isIsolated= */ true, NftVerdict.goTo(joined.name()), Optional.of(joined), asked);
         }
 
@@ -147,10 +152,10 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
         }
 
         /** A chain that jumps to the chain of each policy in turn. */
-        private static Chain joined(PolicyType type, List<PolicyChain> policies) {
+        private static Chain joined(PolicyType type, List<PolicyChain> policies, boolean resumes) {
             List<String> names =
                     policies.stream().map(each -> each.chain().name()).toList();
-            List<Rule> rules = new ArrayList<>(FilterChains.strayPacketRules(type));
+            List<Rule> rules = new ArrayList<>(FilterChains.strayPacketRules(type, resumes));
             List<Rule> jumps =
                     names.stream().map(name -> Rule.of(NftVerdict.jump(name))).toList();
             rules.addAll(jumps);
@@ -163,7 +168,7 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
                 rules.addAll(jumps);
             }
             rules.add(Rule.of(NftVerdict.goTo(FilterChains.refusal(type))));
-            return Chain.of(type + "-of-" + ContentHash.of(names), rules);
+            return Chain.of(type + (resumes ? "-resuming" : "") + "-of-" + ContentHash.of(names), rules);
         }
 
         private PolicyChain chain(NetworkPolicy policy, PolicyType type, Inputs inputs) {

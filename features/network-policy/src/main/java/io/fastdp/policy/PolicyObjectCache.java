@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Addresses are reused, so the API server may briefly list two pods with the same one. It then belongs to the pod
  * that is not terminating, or else to the one that got it last. Containers attached to this node own their allocated
  * addresses whatever the API server lists, and their floating addresses unless it lists them only for other pods.
+ *
+ * <p>The launcher pods of one virtual machine are one holder of its fixed address: the port of one that has ended counts as the other's.
  */
 final class PolicyObjectCache {
     /** A pod before and after a change. A side is null if the pod does not exist or owns no addresses. */
@@ -53,7 +55,10 @@ final class PolicyObjectCache {
     private final Map<Integer, AttachedContainer> attachments = otherChanges.track(new TreeMap<>());
     private final Map<InetAddress, AttachedContainer> attached = new HashMap<>();
     private final Map<NamespacedName, List<AttachedContainer>> attachmentsOfPods = new HashMap<>();
-    /** The containers that have floating addresses, as they were reported. */
+    /** The containers as they were reported. */
+    private final Map<Integer, AttachedContainer> reports = new HashMap<>();
+
+    /** Those of them that have floating addresses. */
     private final Map<Integer, AttachedContainer> withFloating = new HashMap<>();
 
     /** The active pods that list each address, with the one that got it last at the end. */
@@ -181,17 +186,28 @@ final class PolicyObjectCache {
                 dirty.addAll(all); // the pod may have begun to terminate
             }
         }
+        // A target pod can end before the API server has listed an address for it.
+        List.copyOf(attachments(name)).forEach(each -> each.addresses().forEach(this::reattach));
     }
 
     private void setClaims(InetAddress address, List<NamespacedName> names) {
         dirty.addAll(claims.of(address));
         dirty.addAll(names);
         claims.set(address, names);
+        reattach(address);
+    }
+
+    /** Decides again on the containers for which the holder of an address matters. */
+    private void reattach(InetAddress address) {
         for (AttachedContainer each : List.copyOf(withFloating.values())) {
             if (each.floating().contains(address)) {
                 attach(each);
             }
         }
+        Optional.ofNullable(attached.get(address))
+                .map(here -> reports.get(here.link()))
+                .filter(each -> !effective(each).equals(attachments.get(each.link())))
+                .ifPresent(this::attach);
     }
 
     void setFixedAddresses(Map<InetAddress, Set<String>> uids) {
@@ -199,6 +215,7 @@ final class PolicyObjectCache {
             Set<String> holders = uids.get(address);
             Set<String> before = holders == null ? fixed.remove(address) : fixed.put(address, holders);
             if (!Objects.equals(before, holders)) {
+                reattach(address);
                 dirty.addAll(claims.of(address));
             }
         }
@@ -212,9 +229,38 @@ final class PolicyObjectCache {
                 ? all
                 : all.stream()
                         .filter(name -> Optional.ofNullable(pods.get(name))
-                                .filter(pod -> uids.contains(pod.uid().toString()))
+                                .filter(pod -> holds(pod, uids))
                                 .isPresent())
                         .toList();
+    }
+
+    /** A launcher whose node cannot announce it keeps the address through the other launcher. */
+    private boolean holds(Pod pod, Set<String> uids) {
+        return uids.contains(pod.uid().toString())
+                || (pod.isLauncher()
+                        && pods.values().stream()
+                                .anyMatch(other -> other.hasGuestOf(pod)
+                                        && uids.contains(other.uid().toString())));
+    }
+
+    private AttachedContainer effective(AttachedContainer reported) {
+        AttachedContainer own = reported.withoutFloating(address -> isOfAnotherPod(address, reported));
+        return podOf(own).isPresent()
+                ? own
+                : own.addresses().stream()
+                        .filter(fixed::containsKey)
+                        .flatMap(address -> claimants(address).stream())
+                        .filter(name -> own.pod().map(NamespacedName::namespace).equals(Optional.of(name.namespace())))
+                        .flatMap(name -> Optional.ofNullable(pods.get(name)).stream())
+                        .filter(pod -> pod.active() && pod.isLauncher())
+                        .findFirst()
+                        .map(other -> new AttachedContainer(
+                                own.link(),
+                                Optional.of(other.name()),
+                                other.uid().toString(),
+                                own.addresses(),
+                                own.floating()))
+                        .orElse(own);
     }
 
     private boolean isOfAnotherPod(InetAddress address, AttachedContainer holder) {
@@ -227,7 +273,8 @@ final class PolicyObjectCache {
         if (!reported.floating().isEmpty()) {
             withFloating.put(reported.link(), reported);
         }
-        AttachedContainer attachment = reported.withoutFloating(address -> isOfAnotherPod(address, reported));
+        reports.put(reported.link(), reported);
+        AttachedContainer attachment = effective(reported);
         attachments.put(attachment.link(), attachment);
         attachment.addresses().forEach(address -> attached.put(address, attachment));
         attachment
@@ -240,6 +287,7 @@ final class PolicyObjectCache {
 
     void detach(int link) {
         withFloating.remove(link);
+        reports.remove(link);
         AttachedContainer old = attachments.remove(link);
         if (old != null) {
             old.addresses().forEach(address -> attached.remove(address, old));

@@ -437,6 +437,11 @@ public final class PolicyState {
                 if (after != null && after.pod().uid().equals(before.pod().uid())) {
                     after.addresses().forEach(gone::remove);
                 }
+                if (before.pod().isLauncher()) {
+                    gone.removeIf(address -> cluster.at(address)
+                            .filter(next -> next.pod().hasGuestOf(before.pod()))
+                            .isPresent());
+                }
                 released.addAll(gone);
             }
         }

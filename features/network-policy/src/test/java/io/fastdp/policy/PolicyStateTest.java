@@ -376,4 +376,37 @@ class PolicyStateTest {
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.policy()).isEqualTo(new NamespacedName("shop", "web")));
     }
+
+    private void addLauncher(String uid, String node, String instance) {
+        feed(
+                state,
+                Kind.POD,
+                pod("vm-" + uid, uid, node, "{'app': 'client', 'kubevirt.io/created-by': '" + instance + "'}", OTHER));
+    }
+
+    @Test
+    void launchersOfOneGuestAreOneHolder() {
+        addShop();
+        feed(state, Kind.NETWORK_POLICY, policy("web", FROM_CLIENTS));
+        NamespacedName source = new NamespacedName("shop", "vm-3");
+        addLauncher("3", "here", "one");
+        state.attach(new AttachedContainer(7, Optional.of(source), "3", List.of(OTHER)));
+        List<Runnable> steps = List.of(
+                () -> state.fixedAddresses(Map.of(OTHER, Set.of("3", "4"))),
+                () -> addLauncher("4", "there", "one"),
+                () -> state.deleted(Kind.POD, source),
+                () -> state.detach(7),
+                () -> addLauncher("5", "elsewhere", "one"));
+
+        for (Runnable step : steps) {
+            step.run();
+            Desired desired = state.compile();
+            assertThat(desired.released()).isEmpty();
+            assertThat(refusal(desired, OTHER, WEB)).isEmpty();
+        }
+
+        addLauncher("6", "there", "two");
+        state.fixedAddresses(Map.of(OTHER, Set.of("6")));
+        assertThat(state.compile().released()).containsExactly(OTHER);
+    }
 }

@@ -3,6 +3,7 @@ package io.fastdp.guard;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentSearch;
+import io.fastdp.controller.attach.GuestPort;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.Owners;
@@ -13,6 +14,7 @@ import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
+import java.net.InetAddress;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
@@ -56,6 +58,22 @@ record PortInventory(RouteNetlink route, Optional<LinkIndex> bridge, Owners owne
         owners.allocate(port.index(), port.name(), addresses, clock.millis());
     }
 
+    /** Records a port that owns a guest's addresses together with another one. */
+    void share(LinkIndex port, String name, GuestPort guest) {
+        owners.share(port, name, addressesOf(guest.mac(), guest.addresses()), clock.millis());
+    }
+
+    /** Gives the owner's rank to the guests' ports that are on standby or have lost their record. Its gossip may come late. */
+    void followOwners(List<Attachment> containers) {
+        for (Attachment each : containers) {
+            each.guest()
+                    .filter(guest -> guest.isOnStandby()
+                            ? owners.isRecorded(each.hostIndex())
+                            : owners.isUndated(each.hostIndex(), Address.of(guest.mac())))
+                    .ifPresent(guest -> share(each.hostIndex(), each.hostLink(), guest));
+        }
+    }
+
     void put(Link port) {
         owners.putPort(port.index(), port.name(), port.details().peerNamespaceId());
     }
@@ -69,7 +87,10 @@ record PortInventory(RouteNetlink route, Optional<LinkIndex> bridge, Owners owne
             Optional<Link> unknown = owners.isRecorded(each.hostIndex())
                     ? Optional.empty()
                     : route.links().get(each.hostIndex());
-            if (unknown.isPresent()) {
+            if (unknown.isPresent() && each.guest().isPresent()) {
+                put(unknown.get());
+                share(each.hostIndex(), each.hostLink(), each.guest().get());
+            } else if (unknown.isPresent()) {
                 Adoption adoption = Adoption.of(unknown.get(), each, pinnedMacs(each.hostIndex()));
                 put(unknown.get());
                 allocate(unknown.get(), adoption.allocated());
@@ -86,8 +107,12 @@ record PortInventory(RouteNetlink route, Optional<LinkIndex> bridge, Owners owne
 
     /** The MAC and IP addresses on a container's interface. */
     static Set<Address> addressesOf(Attachment container) {
-        Set<Address> all = new HashSet<>(Set.of(Address.of(container.mac())));
-        container.addresses().forEach(each -> all.add(Address.of(each)));
+        return addressesOf(container.mac(), container.addresses());
+    }
+
+    private static Set<Address> addressesOf(MacAddress mac, Set<InetAddress> addresses) {
+        Set<Address> all = new HashSet<>(Set.of(Address.of(mac)));
+        addresses.forEach(each -> all.add(Address.of(each)));
         return all;
     }
 

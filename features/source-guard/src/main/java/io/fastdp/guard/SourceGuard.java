@@ -6,6 +6,7 @@ import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.attach.AddressOwnership;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.attach.GuestPort;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.datapath.BridgeState;
@@ -194,6 +195,13 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     }
 
     @Override
+    public synchronized void share(Link port, GuestPort guest) {
+        inventory.put(port);
+        inventory.share(port.index(), port.name(), guest);
+        apply();
+    }
+
+    @Override
     public synchronized void revoke(LinkIndex port, Predicate<InetAddress> which) {
         owners.release(port, address -> !address.isMac() && which.test(address.toIp()));
         apply();
@@ -216,7 +224,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     @Override
     public synchronized Set<InetAddress> allocatedTo(Attachment container) {
         return enforcer.isEmpty()
-                ? container.addresses()
+                ? AddressOwnership.super.allocatedTo(container)
                 : owners.ownedBy(container.hostIndex()).allocated().addresses().stream()
                         .filter(each -> !each.isMac())
                         .map(Address::toIp)
@@ -282,6 +290,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         boolean concerned;
         synchronized (this) {
             readRemote(state);
+            inventory.followOwners(containers);
             apply();
             concerned = !foreignAddresses().equals(withheld);
         }

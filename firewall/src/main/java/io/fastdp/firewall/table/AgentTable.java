@@ -28,6 +28,10 @@ public enum AgentTable {
     SUBNETS("fastdp-subnets", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
     HOST_ONLY("fastdp-host-only", Scope.DATA_PATH, Protection.AUDIT, INET),
     ROUTED_RANGE("fastdp-fixed", Scope.DATA_PATH, Protection.AUDIT, IP),
+    JOINED("fastdp-joined", Scope.DATA_PATH, Protection.AUDIT, INET),
+    STANDBY("fastdp-standby", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
+    GUEST_MTU("fastdp-guest-mtu", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
+    GATEWAY("fastdp-gateway", Scope.DATA_PATH, Protection.AUDIT, BRIDGE, INET),
     DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
     /** Stands in for the egress hook on kernels that lack it, and keeps conntrack off an uplink that is a bridge. */
     DIRECT_ON_BRIDGE("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),

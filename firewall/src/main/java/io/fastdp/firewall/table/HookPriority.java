@@ -32,11 +32,16 @@ public enum HookPriority {
     DIRECT_RENEWALS(AgentTable.DIRECT_ON_BRIDGE, Layer.BRIDGE, -500, PREROUTING),
     /** Before the bridge's own conntrack (-200) and br_netfilter (0). */
     DIRECT_UPLINK(AgentTable.DIRECT_ON_BRIDGE, Layer.BRIDGE, -450, PREROUTING),
+    /** Before the chains that would report the port's frames as forged. */
+    STANDBY(AgentTable.STANDBY, Layer.BRIDGE, -420, PREROUTING),
     /** Before br_netfilter, so that conntrack never sees a refused frame. */
     SUBNETS(AgentTable.SUBNETS, Layer.BRIDGE, -410, PREROUTING, INPUT, POSTROUTING),
     /** Before the table of network policies. The bridge learns a source address after all chains. */
     SOURCES(AgentTable.SOURCES, Layer.BRIDGE, -400, PREROUTING, INPUT),
     POLICY_SOURCES(AgentTable.POLICY, Layer.BRIDGE, -300, PREROUTING),
+    GUEST_MTU(AgentTable.GUEST_MTU, Layer.BRIDGE, -260, PREROUTING),
+    /** After the checks of the source, and before br_netfilter. */
+    GATEWAY(AgentTable.GATEWAY, Layer.BRIDGE, -250, PREROUTING),
     /** The usual priority of a bridge's filter. At 0, a chain gets no packets if br_netfilter is loaded. */
     POLICY_UNROUTED(AgentTable.POLICY, Layer.BRIDGE, -200, FORWARD),
     REFLECTED(AgentTable.REFLECTED, Layer.BRIDGE, -200, FORWARD),
@@ -53,9 +58,13 @@ public enum HookPriority {
     /** After reassembly, and before conntrack. */
     IPSEC_SOURCES(AgentTable.IPSEC, Layer.IP, -340, PREROUTING),
     /** Before conntrack. */
+    JOINED(AgentTable.JOINED, Layer.IP, -310, PREROUTING),
+    /** Before conntrack. */
     ROUTED_RANGE_TRANSIT(AgentTable.ROUTED_RANGE, Layer.IP, -300, PREROUTING),
     /** The earliest priority that the kernel accepts for a NAT chain. */
     IPSEC_NAT(AgentTable.IPSEC, Layer.IP, -199, PREROUTING, INPUT, OUTPUT, POSTROUTING),
+    /** After the DNAT of other programs (-100). */
+    GATEWAY_NAT(AgentTable.GATEWAY, Layer.IP, -90, PREROUTING),
     HOST_ONLY(AgentTable.HOST_ONLY, Layer.IP, -10, FORWARD),
     /** After DNAT (-100), and before the host's own filter (0). */
     POLICY_EGRESS(AgentTable.POLICY, Layer.IP, -10, FORWARD, OUTPUT),

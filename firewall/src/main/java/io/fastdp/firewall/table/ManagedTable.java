@@ -54,6 +54,7 @@ public final class ManagedTable implements Closeable {
     private final Map<String, Integer> fingerprints = new HashMap<>();
 
     private int auditedGeneration;
+    private boolean isKnownAbsent;
 
     /** Opens a socket of its own when it first needs one. */
     public ManagedTable(NetlinkKernel kernel, AgentTable table, NftFamily family) {
@@ -303,6 +304,19 @@ public final class ManagedTable implements Closeable {
         }
         reconcile(expected);
         return true;
+    }
+
+    /** Writes and repairs a table that exists only while it is needed. An unneeded one costs no socket and no further request. */
+    public void maintain(Optional<TableContent> wanted) throws NetlinkException {
+        if (wanted.isPresent()) {
+            isKnownAbsent = false;
+            write(wanted.get());
+            repair();
+        } else if (!isKnownAbsent) {
+            remove();
+            close();
+            isKnownAbsent = true;
+        }
     }
 
     /** The packets that each counter has counted, by its name. */

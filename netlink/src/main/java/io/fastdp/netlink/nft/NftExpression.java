@@ -220,6 +220,10 @@ public record NftExpression(String name, ByteBuffer attributes) {
         return of("masq", to -> {});
     }
 
+    static NftExpression redirect() {
+        return of("redir", to -> {});
+    }
+
     /** Loads a property of the packet's route into a register; key: {@code enum nft_rt_keys}. */
     static NftExpression route(int key, int register) {
         return of("rt", to -> to.be32(1, register).be32(2, key));

@@ -454,6 +454,11 @@ public record NftRule(List<NftExpression> expressions, String comment) {
             return end(NftExpression.masquerade());
         }
 
+        /** Translates the destination to an address of the incoming device; valid only in a chain of type nat. */
+        public NftRule redirect() {
+            return end(NftExpression.redirect());
+        }
+
         /**
          * Binds the connection to its own source address, so that no later NAT rule translates it. It is valid only in
          * a chain of type nat.

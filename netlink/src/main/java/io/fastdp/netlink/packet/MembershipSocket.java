@@ -30,7 +30,6 @@ public final class MembershipSocket extends PacketSocket {
     private static final int LARGEST_SENT = 256;
 
     private static final int ETHER_TYPE = 12;
-    private static final int RARP = 0x8035;
     private static final int IPV4_PROTOCOL = 9;
     private static final int IPV4_DESTINATION = 16;
     private static final int IPV6_NEXT_HEADER = 6;
@@ -86,7 +85,9 @@ public final class MembershipSocket extends PacketSocket {
         // The filter is written from its end to its beginning. Each alternative falls back to the one written before.
         SocketFilter.Writer program = new SocketFilter.Writer().drop();
         int refused = program.here();
-        int rarp = program.accept().requireHalf(ETHER_TYPE, RARP, refused).here();
+        int rarp = program.accept()
+                .requireHalf(ETHER_TYPE, EtherTypes.RARP, refused)
+                .here();
         int next = refused;
         for (int type : ICMPV6_TYPES) {
             next = program.accept().requireIpOctet(IPV6_PAYLOAD, type, next).here();

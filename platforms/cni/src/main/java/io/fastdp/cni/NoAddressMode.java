@@ -3,6 +3,7 @@ package io.fastdp.cni;
 import com.google.common.collect.ImmutableList;
 import io.fastdp.cni.CniException.Code;
 import io.fastdp.controller.attach.AttachRequest;
+import io.fastdp.controller.attach.GuestPort;
 import io.fastdp.controller.attach.InterfaceRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -18,7 +19,8 @@ record NoAddressMode(ContainerCall call, ContainerInterface device) implements C
                     "cannot assign " + call.requestedAddresses() + ": the ipam.type of network \"" + call.config.name()
                             + "\" is \"none\"; request no address, or use another network");
         }
-        InterfaceRequest link = device.link(List.of(), List.of(), device.mac());
+        InterfaceRequest plain = device.link(List.of(), List.of(), device.mac());
+        InterfaceRequest link = device.mac().isPresent() ? plain.forGuest(GuestPort.Role.MAC_ONLY) : plain;
         CniResult nothing =
                 new CniResult(ImmutableList.of(), ImmutableList.of(), ImmutableList.of(), call.config.dns());
         return call.respond(

@@ -18,7 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The scripts, the chart and the manual cannot read {@link Features}, so their lists are compared with it. */
 class FeatureListsTest {
     static Stream<Feature.Declaration<?, ?>> features() {
-        return Features.ALL.stream().map(Feature::declaration);
+        return Features.ALL.stream()
+                .filter(each -> !each.declaration().flags().isEmpty())
+                .map(Feature::declaration);
     }
 
     @ParameterizedTest

@@ -308,9 +308,18 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
 
     /** Runs {@code ip} once for all of these lines: in user-mode Linux each process takes a tenth of a second. */
     public static void ip(List<String> lines) {
+        batch("", lines);
+    }
+
+    /** Runs these commands of {@code ip} in a namespace. */
+    public static void ipIn(String namespace, String... lines) {
+        batch("-n " + namespace + " ", List.of(lines));
+    }
+
+    private static void batch(String options, List<String> lines) {
         try {
             Path batch = Files.write(Files.createTempFile("ip", ".batch"), lines);
-            ip("-batch %s", batch);
+            ip("%s-batch %s", options, batch);
             Files.delete(batch);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

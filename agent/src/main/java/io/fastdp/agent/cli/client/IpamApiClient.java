@@ -58,6 +58,21 @@ public final class IpamApiClient {
         return agent.delete(path(identifier, Optional.empty()));
     }
 
+    /** Reserves an address of the fixed range on all nodes. */
+    public HttpReply reserve(String name, Inet4Address address) throws IOException {
+        return agent.await(
+                "PUT", "/reservation/" + segment(name) + "/" + address.getHostAddress(), ResponseTimeout.standard());
+    }
+
+    public HttpReply release(String nameOrAddress) throws IOException {
+        return agent.delete("/reservation/" + segment(nameOrAddress));
+    }
+
+    /** Returns the shared gateway, and reserves it if necessary. */
+    public HttpReply gateway() throws IOException {
+        return agent.await("POST", "/gateway", ResponseTimeout.standard());
+    }
+
     /** Lists all of this node's allocations, as JSON. */
     public HttpReply list() throws IOException {
         return agent.get("/ip");

@@ -26,7 +26,8 @@ import java.util.Optional;
  * address, claim a specific one, and look up, release or list addresses. Stateless.
  */
 public final class IpCommand {
-    private static final List<String> ACTIONS = List.of("allocate", "claim", "lookup", "free", "list");
+    private static final List<String> ACTIONS =
+            List.of("allocate", "claim", "lookup", "free", "list", "reserve", "release", "gateway");
 
     private final IpamApiClient client;
     private final Console console;
@@ -49,6 +50,12 @@ public final class IpCommand {
                 case "lookup" -> answers.printIpam(client.lookup(identifier(read, 2, 3), subnet(words)));
                 case "free" -> free(identifier(read, 2, 3), words);
                 case "list" -> list(read.requireWords(1, 1).has(Option.JSON));
+                case "reserve" -> answers.printIpam(client.reserve(identifier(read, 3, 3), address(words.get(2))));
+                case "release" -> answers.printIpam(client.release(identifier(read, 2, 2)));
+                case "gateway" -> {
+                    read.requireWords(1, 1);
+                    yield answers.printIpam(client.gateway());
+                }
                 default -> throw new UsageException(unknown(action) + Command.IP.usage());
             };
         } catch (IllegalArgumentException e) {
@@ -90,9 +97,11 @@ public final class IpCommand {
         if (words.size() == 2) {
             return answers.printIpam(client.freeAll(identifier));
         }
-        String text = words.get(2);
-        Inet4Address address = text.contains("/") ? Cidr.parse(text).address() : Cidr.parseAddress(text);
-        return answers.printIpam(client.free(identifier, address));
+        return answers.printIpam(client.free(identifier, address(words.get(2))));
+    }
+
+    private static Inet4Address address(String text) {
+        return text.contains("/") ? Cidr.parse(text).address() : Cidr.parseAddress(text);
     }
 
     private int list(boolean json) throws IOException {
@@ -106,6 +115,9 @@ public final class IpCommand {
                 .byIdentifier()
                 .forEach((identifier, addresses) -> rows.add(Map.entry(identifier, joined(addresses))));
         allocations.fixed().forEach(each -> rows.add(Map.entry(each.pod(), each.addr() + " fixed, on " + each.node())));
+        allocations
+                .reserved()
+                .forEach(each -> rows.add(Map.entry(each.name(), each.addr() + " reserved on all nodes")));
         int width = rows.stream().mapToInt(row -> row.getKey().length()).max().orElse(0);
         rows.forEach(row -> console.out().println(Strings.padEnd(row.getKey(), width + 1, ' ') + row.getValue()));
         return Console.OK;

@@ -57,7 +57,7 @@ public final class PsCommand {
             return answers.printIpam(list);
         }
         AllocatedAddresses allocations =
-                off ? new AllocatedAddresses(Map.of(), List.of()) : AllocatedAddresses.read(list.body());
+                off ? new AllocatedAddresses(Map.of(), List.of(), List.of()) : AllocatedAddresses.read(list.body());
         int status = off ? answers.ipamDisabled() : Console.OK;
         List<Port> ports = List.of();
         try {

@@ -22,12 +22,20 @@ public final class AddressHelp {
                     .subcommand(
                             "list",
                             "List the addresses that are reserved on this node, and the fixed addresses of all pods.")
+                    .subcommand("reserve", """
+                            Reserve an address of the fixed range on all nodes, with NAME as its DNS name. Both outlive
+                            this node, as a virtual machine that migrates does.""")
+                    .subcommand("release", "End the reservations of NAME on all nodes. You can also give one address.")
+                    .subcommand("gateway", """
+                            Print the gateway address that every node answers itself. The first call reserves one in the
+                            fixed range.""")
                     .argument("ID", "The owner of the address: a container's id, or any name that you choose.")
                     .argument("SUBNET", """
                             A subnet, such as `10.32.8.0/24`. Without it, `allocate` uses the default subnet.""")
                     .allocationExits()
                     .example("fastdp ip allocate vm1")
-                    .example("fastdp ip claim vm2 10.32.0.77/12"),
+                    .example("fastdp ip claim vm2 10.32.0.77/12")
+                    .example("fastdp ip reserve vm3 10.47.0.5"),
             describe(Command.PRIME, "[" + Option.TIMEOUT + " TIME]", "wait until addresses can be allocated")
                     .text("""
                             Makes the nodes of a new network divide the address range among themselves, and waits until

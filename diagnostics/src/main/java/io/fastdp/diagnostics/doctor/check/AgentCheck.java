@@ -45,6 +45,8 @@ final class AgentCheck implements Check {
             "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard",
             ProblemCode.FIXED_RANGE_MISMATCH,
             "give all nodes the same --fixed-range (FIXED_RANGE); until then, a fixed address can be given out twice",
+            ProblemCode.GUEST_MTU,
+            "large packets of that guest are lost; lower its MTU as docs/guides/virtual-machines.md#the-mtu shows",
             ProblemCode.TABLE_FULL,
             "look for a node with far more addresses than containers, or split the cluster; see docs/operate/scale.md#limits",
             ProblemCode.PODS_REFUSED,

@@ -15,12 +15,17 @@ import java.util.stream.LongStream;
  * The addresses of which one interface of a pod wants one. Immutable.
  *
  * @param spans in the order of preference; never empty
+ * @param guest present if the pod is a launcher
  */
-public record AddressRequest(PodRef pod, String interfaceName, List<Span> spans) {
+public record AddressRequest(PodRef pod, String interfaceName, List<Span> spans, Optional<PodApi.Guest> guest) {
     /** The annotation applies to this interface only. */
     public static final String PRIMARY_INTERFACE = "eth0";
 
     private static final Pattern MISSPELT = Pattern.compile("(?i)fastdp\\.io/(fixed-)?ips?(-?address(es)?)?");
+
+    public AddressRequest(PodRef pod, String interfaceName, List<Span> spans) {
+        this(pod, interfaceName, spans, Optional.empty());
+    }
 
     /**
      * Finds what a pod asks for, by its annotation or through CNI.
@@ -34,7 +39,9 @@ public record AddressRequest(PodRef pod, String interfaceName, List<Span> spans)
         List<Span> named =
                 requested.map(Ipv4::toLong).map(Span::ofAddress).stream().toList();
         if (annotated.isEmpty()) {
-            return requested.filter(range::contains).map(any -> new AddressRequest(pod.ref(), interfaceName, named));
+            return requested
+                    .filter(range::contains)
+                    .map(any -> new AddressRequest(pod.ref(), interfaceName, named, pod.guest()));
         }
         for (Span each : annotated) {
             if (!Span.of(range).contains(each)) {
@@ -46,7 +53,8 @@ public record AddressRequest(PodRef pod, String interfaceName, List<Span> spans)
             throw invalid("the CNI configuration gives this pod " + AddressList.format(named.get(0))
                     + " instead: remove one of the two");
         }
-        return Optional.of(new AddressRequest(pod.ref(), interfaceName, named.isEmpty() ? annotated : named));
+        return Optional.of(
+                new AddressRequest(pod.ref(), interfaceName, named.isEmpty() ? annotated : named, pod.guest()));
     }
 
     private static List<Span> annotated(PodApi.Pod pod) throws Refusal {
@@ -117,10 +125,17 @@ public record AddressRequest(PodRef pod, String interfaceName, List<Span> spans)
                     AddressList.format(spans.get(0))
                             + " belongs to a Service range, or is the first or last address of the subnet: choose another address");
         }
-        return new AddressRequest(pod, interfaceName, left);
+        return new AddressRequest(pod, interfaceName, left, guest);
     }
 
-    boolean contains(long address) {
+    /** Whether both pods are launchers of one virtual machine. */
+    boolean sharesWith(PodApi.Pod other) {
+        return guest.isPresent()
+                && other.ref().namespace().equals(pod.namespace())
+                && other.guest().map(PodApi.Guest::uid).equals(guest.map(PodApi.Guest::uid));
+    }
+
+    public boolean contains(long address) {
         return spans.stream().anyMatch(each -> each.contains(address));
     }
 

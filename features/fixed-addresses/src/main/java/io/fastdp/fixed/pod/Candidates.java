@@ -57,10 +57,7 @@ final class Candidates {
      */
     static List<Long> of(
             AddressRequest request, String entry, PodApi.Table table, Multimap<Long, Holder> announced, Random random) {
-        Set<Long> known = new TreeSet<>(announced.keySet());
-        table.entries().keySet().stream()
-                .filter(InetAddresses::isInetAddress)
-                .forEach(each -> known.add(Ipv4.toLong(Cidr.parseAddress(each))));
+        Set<Long> known = known(table, announced);
         Map<Kind, List<Long>> byKind = new EnumMap<>(Kind.class);
         known.stream().filter(request::contains).forEach(address -> {
             String recorded = table.entries().getOrDefault(Ipv4.format(address), "");
@@ -82,6 +79,15 @@ final class Candidates {
                 .toList();
     }
 
+    /** The addresses that have or had a holder. */
+    static Set<Long> known(PodApi.Table table, Multimap<Long, Holder> announced) {
+        Set<Long> known = new TreeSet<>(announced.keySet());
+        table.entries().keySet().stream()
+                .filter(InetAddresses::isInetAddress)
+                .forEach(each -> known.add(Ipv4.toLong(Cidr.parseAddress(each))));
+        return known;
+    }
+
     private static Kind kind(PodRef asking, Optional<PodRef> last, Collection<Holder> announced) {
         if (announced.stream()
                 .anyMatch(each -> each.isReachable() || each.use().pod().isEmpty())) {
@@ -100,7 +106,7 @@ final class Candidates {
     }
 
     /** The table does not name a pod's owner, and earlier releases could not read a further field. */
-    private static String workload(PodRef pod) {
+    static String workload(PodRef pod) {
         return pod.namespace() + "/" + GENERATED_SUFFIX.matcher(pod.name()).replaceFirst("");
     }
 }

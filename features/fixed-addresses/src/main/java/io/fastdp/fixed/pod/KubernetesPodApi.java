@@ -5,6 +5,7 @@ import io.fastdp.controller.attach.PodRef;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.WarningEvent;
+import io.fastdp.kubernetes.objects.KubeVirt;
 import io.fastdp.kubernetes.objects.ObjectMeta;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,9 @@ public record KubernetesPodApi(ApiServerClient api) implements PodApi {
                     metadata.uid(),
                     metadata.annotations(),
                     isReplica ? OptionalInt.of(Integer.parseInt(suffix.group(1))) : OptionalInt.empty(),
-                    pod.hasTerminated());
+                    pod.hasTerminated(),
+                    KubeVirt.instanceOf(metadata)
+                            .map(uid -> new Guest(uid, metadata.labels().containsKey(KubeVirt.MIGRATION_LABEL))));
         });
     }
 

@@ -19,13 +19,23 @@ public interface PodApi {
      * @param ref has the uid by which the node knows the pod
      * @param objectUid differs from that for a static pod
      * @param ordinal present for a pod of a StatefulSet
+     * @param guest present for a launcher pod of KubeVirt
      */
     record Pod(
             PodRef ref,
             String objectUid,
             Map<String, String> annotations,
             OptionalInt ordinal,
-            boolean hasTerminated) {}
+            boolean hasTerminated,
+            Optional<Guest> guest) {}
+
+    /**
+     * The virtual machine of a launcher pod.
+     *
+     * @param uid that of its VirtualMachineInstance
+     * @param isIncoming whether the pod was created as the target of a migration
+     */
+    record Guest(String uid, boolean isIncoming) {}
 
     /**
      * The pod that was last given each address.
@@ -47,8 +57,12 @@ public interface PodApi {
 
     /** Whether a pod may still use its address: its object exists, and its containers have not ended for good. */
     default boolean isAlive(PodRef holder) throws IOException {
+        return living(holder).isPresent();
+    }
+
+    /** Returns a pod's object if it {@linkplain #isAlive is alive}. */
+    default Optional<Pod> living(PodRef holder) throws IOException {
         return pod(holder.namespace(), holder.name())
-                .filter(found -> found.ref().isSame(holder) && !found.hasTerminated())
-                .isPresent();
+                .filter(found -> found.ref().isSame(holder) && !found.hasTerminated());
     }
 }

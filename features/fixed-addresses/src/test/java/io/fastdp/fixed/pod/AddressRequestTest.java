@@ -22,7 +22,8 @@ class AddressRequestTest {
 
     private static Optional<AddressRequest> request(
             Map<String, String> annotations, OptionalInt ordinal, String device, String... requested) throws Refusal {
-        PodApi.Pod pod = new PodApi.Pod(new PodRef("shop", "db", "uid"), "uid", annotations, ordinal, false);
+        PodApi.Pod pod =
+                new PodApi.Pod(new PodRef("shop", "db", "uid"), "uid", annotations, ordinal, false, Optional.empty());
         return AddressRequest.of(
                 pod, device, Stream.of(requested).map(Cidr::parseAddress).findFirst(), RANGE);
     }

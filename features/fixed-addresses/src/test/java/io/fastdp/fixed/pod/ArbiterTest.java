@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ArbiterTest {
@@ -204,5 +205,49 @@ class ArbiterTest {
                     .as("addresses of existing pods, seed %d", seed)
                     .doesNotHaveDuplicates();
         }
+    }
+
+    private Grant launch(String name, String instance, String addresses) throws IOException {
+        PodRef pod = api.create(name);
+        api.guests.put(pod, new PodApi.Guest(instance, name.startsWith("target")));
+        return new Arbiter(api, () -> announced)
+                .claim(new AddressRequest(pod, "eth0", AddressList.ofPod(addresses), Optional.of(api.guests.get(pod))));
+    }
+
+    @Test
+    void targetSharesTheAddressOfItsGuestAlthoughItsListHasFreeOnes() throws IOException {
+        launch("other", "vm-0", "10.47.0.10-19");
+        Grant source = launch("source", "vm-1", "10.47.0.10-19");
+
+        Grant target = launch("target", "vm-1", "10.47.0.10-19");
+
+        assertThat(source.isShared()).isFalse();
+        assertThat(target).isEqualTo(new Grant(source.address(), target.pod(), Set.of(), true));
+        assertThatThrownBy(() -> launch("target-2", "vm-1", "10.47.0.10-19"))
+                .hasMessageContaining("two other launcher pods");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"source, target", "target, source"})
+    void eitherLauncherKeepsTheAddressAloneWithoutGossip(String ended, String left) throws IOException {
+        launch("source", "vm-1", "10.47.0.10");
+        launch("target", "vm-1", "10.47.0.10");
+        PodRef gone = api.pods.remove(ended);
+
+        assertThatThrownBy(() -> claim(api.create("db"), "10.47.0.10")).hasMessageEndingWith("pod shop/" + left);
+        assertThatThrownBy(() -> launch("target-2", "vm-2", "10.47.0.10")).hasMessageEndingWith("pod shop/" + left);
+        assertThat(launch("target-3", "vm-1", "10.47.0.10").replaced()).containsOnly(gone);
+    }
+
+    @Test
+    void launcherInAnotherNamespaceIsARival() throws IOException {
+        launch("source", "vm-1", "10.47.0.10");
+        var forged = new AddressRequest(
+                new PodRef("other", "target", "uid"),
+                "eth0",
+                AddressList.ofPod("10.47.0.10"),
+                Optional.of(new PodApi.Guest("vm-1", true)));
+
+        assertThatThrownBy(() -> new Arbiter(api, List::of).claim(forged)).hasMessageEndingWith("pod shop/source");
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.fixed.pod;
 
 import io.fastdp.controller.attach.PodRef;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -11,6 +12,7 @@ import java.util.function.Supplier;
 /** An API server in memory. A hook runs before and after each request, where a test can fail it or run other requests. */
 final class SimulatedPodApi implements PodApi {
     final Map<String, PodRef> pods = new TreeMap<>();
+    final Map<PodRef, Guest> guests = new HashMap<>();
     Hook hook = () -> {};
 
     private Table table = new Table("", Map.of());
@@ -41,7 +43,8 @@ final class SimulatedPodApi implements PodApi {
     @Override
     public Optional<Pod> pod(String namespace, String name) throws IOException {
         return request(() -> Optional.ofNullable(pods.get(name))
-                .map(ref -> new Pod(ref, ref.uid(), Map.of(), OptionalInt.empty(), false)));
+                .map(ref -> new Pod(
+                        ref, ref.uid(), Map.of(), OptionalInt.empty(), false, Optional.ofNullable(guests.get(ref)))));
     }
 
     @Override

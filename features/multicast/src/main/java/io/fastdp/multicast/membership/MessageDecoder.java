@@ -26,7 +26,6 @@ import java.util.Optional;
 public final class MessageDecoder {
     private static final int ETHER_TYPE = 12;
     private static final int IP = 14;
-    private static final int RARP = 0x8035;
     private static final int IPV4_HEADER = 20;
     private static final int IPV6_HEADER = 40;
     private static final int FRAGMENT_OFFSET_BITS = 0x1fff;
@@ -89,7 +88,7 @@ public final class MessageDecoder {
         if (frame.length >= IP + IPV6_HEADER && half(frame, ETHER_TYPE) == EtherTypes.IPV6) {
             return new MessageDecoder(frame, 16, IP + IPV6_HEADER + half(frame, IP + 4)).ipv6();
         }
-        return frame.length >= IP && half(frame, ETHER_TYPE) == RARP
+        return frame.length >= IP && half(frame, ETHER_TYPE) == EtherTypes.RARP
                 ? Optional.of(new Message.GuestArrived())
                 : Optional.empty();
     }

@@ -123,7 +123,7 @@ public final class PolicyAgent implements PolicyControl {
                     e.getMessage());
             guards = false;
         }
-        return new CompilerSettings(node, options.allowMulticast(), guards);
+        return new CompilerSettings(node, options.allowMulticast(), guards, !options.strict());
     }
 
     private void begin(PolicyHost host) {

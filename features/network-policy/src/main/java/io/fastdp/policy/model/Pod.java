@@ -3,9 +3,11 @@ package io.fastdp.policy.model;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import io.fastdp.base.collect.PackedAddresses;
+import io.fastdp.kubernetes.objects.KubeVirt;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The fields of a Kubernetes pod that network policies depend on. Immutable.
@@ -41,6 +43,22 @@ public record Pod(
 
     public boolean hasUid(String text) {
         return uid.equals(PodUid.of(text));
+    }
+
+    public boolean isLauncher() {
+        return labels.containsKey(KubeVirt.INSTANCE_LABEL);
+    }
+
+    /** Whether both pods are launchers of one virtual machine. */
+    public boolean hasGuestOf(Pod other) {
+        return isLauncher()
+                && name.namespace().equals(other.name.namespace())
+                && Objects.equals(labels.get(KubeVirt.INSTANCE_LABEL), other.labels.get(KubeVirt.INSTANCE_LABEL));
+    }
+
+    /** Whether the pod's guest can have connections that began on another node. */
+    public boolean isMigrationTarget() {
+        return isLauncher() && labels.containsKey(KubeVirt.MIGRATION_LABEL);
     }
 
     /** The same pod with other addresses. */

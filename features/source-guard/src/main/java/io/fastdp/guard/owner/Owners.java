@@ -150,6 +150,19 @@ public final class Owners {
         put(known.with(known.addresses().with(RankedAddresses.of(all, rank).toMap())));
     }
 
+    /** Gives a port the ranks of these addresses' owners, so that it owns them too and takes nothing away. */
+    public void share(LinkIndex port, String name, Collection<Address> addresses, long epochMillis) {
+        PortAllocation known = allocations.getOrDefault(
+                port, new PortAllocation(port, name, Math.max(epochMillis, lastRank + 1), RankedAddresses.EMPTY));
+        put(known.with(known.addresses()
+                .with(Maps.toMap(addresses, each -> Math.max(rankOf(each), RankedAddresses.UNDATED)))));
+    }
+
+    /** Whether a port has {@linkplain #share shared} an address before any owner of it was known. */
+    public boolean isUndated(LinkIndex port, Address address) {
+        return held(port).rankOf(address) == RankedAddresses.UNDATED;
+    }
+
     /** Takes the matching addresses from a port. */
     public void release(LinkIndex port, Predicate<Address> which) {
         PortAllocation known = allocations.get(port);

@@ -138,4 +138,16 @@ class OwnersTest {
     private List<LinkIndex> users(Address address) {
         return Stream.of(ONE, TWO).filter(port -> owners.mayUse(port, address)).toList();
     }
+
+    @Test
+    void aSharedAddressOutranksNeitherItsOwnerNorALaterOne() {
+        remote(ranked(2000, "10.32.0.5"));
+
+        owners.share(TWO, "two", List.of(IP), 3000);
+
+        assertThat(users(IP)).containsExactly(TWO);
+        assertThat(owners.local().rankOf(IP)).isEqualTo(2000);
+        remote(ranked(2001, "10.32.0.5"));
+        assertThat(users(IP)).isEmpty();
+    }
 }

@@ -218,7 +218,12 @@ public final class ApiServerClient {
         return find(
                 "read pod " + namespace + "/" + name,
                 path,
-                JsonFieldFilter.of("metadata.uid", "metadata.labels", "metadata.annotations", "status.phase"),
+                JsonFieldFilter.of(
+                        "metadata.uid",
+                        "metadata.labels",
+                        "metadata.annotations",
+                        "metadata.ownerReferences",
+                        "status.phase"),
                 PodObject.class);
     }
 

@@ -24,6 +24,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * An API server over HTTP, with nodes, pods, namespaces and network policies that can be listed in pages and watched,
@@ -41,6 +43,9 @@ public final class FakeApiServer implements Closeable {
 
     /** Of any namespace. */
     private static final String EVENTS = "/api/v1/events";
+
+    private static final Pattern POD = Pattern.compile("/api/v1/namespaces/([^/]+)/pods/([^/]+)");
+
     /** Resources by the paths of their lists. */
     private static final Map<String, String> PATHS = Map.of(
             "/api/v1/nodes",
@@ -324,7 +329,10 @@ public final class FakeApiServer implements Closeable {
         String path = exchange.getRequestURI().getPath().replaceAll("^/api/v1/namespaces/[^/]+/events", EVENTS);
         String list = paths.containsKey(path) ? path : path.replaceAll("/[^/]*(/status)?$", "");
         String resource = paths.getOrDefault(list, "");
-        if (!groups.getOrDefault(path, List.of()).isEmpty()) {
+        Matcher pod = POD.matcher(path);
+        if (pod.matches()) {
+            one(exchange, "pods", FakeObjects.key(pod.group(1), pod.group(2)), body);
+        } else if (!groups.getOrDefault(path, List.of()).isEmpty()) {
             reply(
                     exchange,
                     200,
@@ -363,19 +371,19 @@ public final class FakeApiServer implements Closeable {
             reply(exchange, 404, status(404, resource + " \"" + key + "\" not found"));
             return;
         }
+        String expected = body.length == 0 ? "" : version(Json.read(body));
+        if ((exchange.getRequestMethod().equals("PUT") || !expected.isEmpty())
+                && !expected.equals(version(present.get()))) {
+            reply(exchange, 409, status(409, "the object has been modified"));
+            return;
+        }
         switch (exchange.getRequestMethod()) {
             case "DELETE" -> objects.delete(resource, key).ifPresent(this::tell);
             case "PATCH" -> {
                 patches.add(new String(body, StandardCharsets.UTF_8));
                 put(resource, patched(present.get(), Json.read(body)));
             }
-            case "PUT" -> {
-                if (!version(Json.read(body)).equals(version(present.get()))) {
-                    reply(exchange, 409, status(409, "the object has been modified"));
-                    return;
-                }
-                put(resource, Json.read(body));
-            }
+            case "PUT" -> put(resource, Json.read(body));
             default -> {}
         }
         reply(exchange, 200, objects.get(resource, key).orElse(present.get()));
@@ -385,7 +393,7 @@ public final class FakeApiServer implements Closeable {
         return JsonTrees.text(JsonTrees.object(object, "metadata"), "resourceVersion");
     }
 
-    /** The object with the patch's conditions. */
+    /** The object with the patch's conditions and data. */
     private static Map<String, Object> patched(Map<String, Object> object, Map<String, Object> patch) {
         Map<String, Object> status = new LinkedHashMap<>(JsonTrees.object(object, "status"));
         List<Map<String, Object>> conditions = new ArrayList<>(JsonTrees.objects(status, "conditions"));
@@ -396,6 +404,11 @@ public final class FakeApiServer implements Closeable {
         status.put("conditions", conditions);
         Map<String, Object> patched = new LinkedHashMap<>(object);
         patched.put("status", status);
+        if (patch.containsKey("data")) {
+            Map<String, Object> data = new LinkedHashMap<>(JsonTrees.object(object, "data"));
+            data.putAll(JsonTrees.object(patch, "data"));
+            patched.put("data", data);
+        }
         return patched;
     }
 

@@ -27,6 +27,7 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
+import io.fastdp.tests.lab.guest.LauncherCluster;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.RunsIn;
@@ -57,6 +58,7 @@ class AgentTablesIT {
         SECONDARY,
         KUBERNETES,
         PASSWORD,
+        GUESTS,
         /** Only older kernels or releases have the table. {@code DirectKernelKernelTest} damages the one in use. */
         NONE,
         /** The table needs WireGuard. {@code TwoHomesIT} deletes it. */
@@ -88,6 +90,7 @@ class AgentTablesIT {
             case SECONDARY -> Setup.SECONDARY;
             case IPSEC, OFFLOAD -> Setup.PASSWORD;
             case POLICY -> Setup.KUBERNETES;
+            case JOINED, STANDBY, GUEST_MTU, GATEWAY -> Setup.GUESTS;
             case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
             case WIREGUARD -> Setup.WIREGUARD;
         };
@@ -168,6 +171,36 @@ class AgentTablesIT {
             String state = "--db-prefix="
                     + kubernetes.lab().directory(kubernetes.node().name()).resolve("weave");
             assertNoTableAfter(kubernetes.node(), "reset", "--force", state);
+        }
+    }
+
+    @Test
+    void tablesOfGuestsAreDefended() throws IOException {
+        try (LauncherCluster cluster = new LauncherCluster()) {
+            cluster.start("IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+            cluster.launch(1);
+            cluster.launch(2);
+            Node node = cluster.node(2).node();
+            Lab.ipIn(node.name(), "link add vmbr up type bridge");
+            node.fastdp("attach-bridge", "vmbr").orFail();
+            Await.until(
+                    "the last table",
+                    Lab.COMMAND_LIMIT,
+                    cluster::logs,
+                    () -> node.run("nft", "list", "table", "bridge", "fastdp-guest-mtu")
+                            .succeeded());
+            damageEach(Setup.GUESTS, node, cluster.node(2).agent());
+            node.run(
+                            "sh",
+                            "-ec",
+                            "nft list tables | grep -E 'joined|standby|guest|gateway' | while read -r table; do nft list $table | nft -c -f -; done")
+                    .orFail();
+            cluster.node(2).agent().stop();
+            assertNoTableAfter(
+                    node,
+                    "reset",
+                    "--force",
+                    "--db-prefix=" + cluster.lab().directory(node.name()).resolve("weave"));
         }
     }
 

@@ -3,7 +3,9 @@ package io.fastdp.tests.lab.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.testing.SimulatedCluster;
@@ -23,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,6 +53,8 @@ public final class KubernetesNode implements Closeable {
 
     private final Map<String, String> namespaces = new ConcurrentHashMap<>();
 
+    private final Map<String, String> uids = new ConcurrentHashMap<>();
+
     public KubernetesNode() throws IOException {
         this(Lab.Underlay.IPV4);
     }
@@ -67,11 +72,11 @@ public final class KubernetesNode implements Closeable {
         api.put("namespaces", object("{'metadata':{'name':'shop'}}"));
     }
 
-    /** A second node of the same cluster, which ends with the first. */
+    /** A further node of the same cluster, which ends with the first. */
     public KubernetesNode(KubernetesNode first) {
         lab = first.lab;
         api = first.api;
-        node = lab.node(2);
+        node = lab.node(api.objects("nodes").size() + 1);
         api.putNode(node.name(), node.address());
     }
 
@@ -204,6 +209,14 @@ public final class KubernetesNode implements Closeable {
         return TestPod.existing(lab, name, address.group(1));
     }
 
+    /** Passes the uid of a published pod in its CNI calls, as current runtimes do. */
+    public void passUid(String name) {
+        api.objects("pods").stream()
+                .map(each -> ObjectMeta.of(JsonField.root(each)))
+                .filter(each -> each.name().equals(name))
+                .forEach(each -> uids.put(name, each.uid()));
+    }
+
     /** The same for a pod of another namespace. */
     public TestPod attach(String namespace, String name) throws IOException {
         namespaces.put(name, namespace);
@@ -242,7 +255,10 @@ public final class KubernetesNode implements Closeable {
                                 "/run/netns/" + pod,
                                 "CNI_ARGS",
                                 "IgnoreUnknown=1;K8S_POD_NAMESPACE=" + namespaces.getOrDefault(pod, "shop")
-                                        + ";K8S_POD_NAME=" + pod))
+                                        + ";K8S_POD_NAME=" + pod
+                                        + Optional.ofNullable(uids.get(pod))
+                                                .map(";K8S_POD_UID="::concat)
+                                                .orElse("")))
                 .ask(socket(), CONFIG);
     }
 

@@ -45,6 +45,7 @@ public final class TcpStream implements AutoCloseable {
             listener.setSoTimeout(limit);
             Socket client = lab.inside(from.toString(), () -> {
                 Socket socket = new Socket();
+                socket.setKeepAlive(true);
                 socket.connect(dialled, limit);
                 return socket;
             });

@@ -1,0 +1,64 @@
+package io.fastdp.agent.feature;
+
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.controller.state.DeferredWriter;
+import io.fastdp.controller.state.StateFile;
+import io.fastdp.fixed.reserved.ReservationTable;
+import io.fastdp.fixed.reserved.ReservedAddress;
+import io.fastdp.fixed.reserved.SharedGateway;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.mesh.gossip.GossipChannel;
+import io.fastdp.netlink.MacAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Connects the reservations of the fixed range to the mesh, the disk, the DNS server and the kernel.
+ *
+ * @param gateway empty if this node cannot be a gateway
+ */
+record ReservationAssembly(ReservationTable table, GossipChannel channel, Optional<SharedGateway> gateway) {
+    static final String GATEWAY = "the shared gateway";
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
+
+    /** Call this before the agent programs the kernel. */
+    static ReservationAssembly open(Cidr range, FeatureContext context, AgentCore node) {
+        LaunchConfig config = context.config();
+        var table = new ReservationTable(range, InstantSource.system());
+        var file = new StateFile(AgentFile.RESERVATIONS.path(config.identity().dbPrefix()));
+        node.host()
+                .names()
+                .ifPresent(names -> table.follow(() -> names.table()
+                        .setReserved(table.all().stream()
+                                .filter(each -> !each.isGateway())
+                                .collect(Collectors.toMap(
+                                        ReservedAddress::address, each -> each.name() + "." + names.domain())))));
+        file.read(table::merge);
+        DeferredWriter writer = context.parts()
+                .add(new DeferredWriter(
+                        file,
+                        "fastdp-reserved",
+                        context.problems(),
+                        "reserved addresses would be lost if all nodes restarted",
+                        table::encode));
+        table.follow(() -> writer.saveWithin(Duration.ZERO));
+        context.problems().watch(table.overflow());
+        var host = new SharedGateway.Host(
+                config.datapath().bridge(),
+                MacAddress.of(context.self().value()),
+                config.ipam().ipv6(),
+                node.programmer()::answerFor);
+        Optional<SharedGateway> gateway = node.devices()
+                .bridge()
+                .routerPort()
+                .filter(any -> config.role() == NetworkRole.PRIMARY)
+                .map(any -> context.parts().add(new SharedGateway(context.kernel(), host, table)));
+        gateway.ifPresent(it -> node.programmer().every(AUDIT_INTERVAL, GATEWAY, it::reconcile));
+        return new ReservationAssembly(table, node.mesh().channel(ReservationTable.CHANNEL, table), gateway);
+    }
+}

@@ -1,0 +1,26 @@
+package io.fastdp.kubernetes.objects;
+
+import java.util.Optional;
+
+/** Recognises the launcher pods in which KubeVirt runs virtual machines. Whoever may create a pod can forge all of this. */
+public final class KubeVirt {
+    /** A label that repeats the uid of {@link #instanceOf}, for readers of all pods, which skip the owner references. */
+    public static final String INSTANCE_LABEL = "kubevirt.io/created-by";
+
+    /** The label of a launcher that was created as the target of a migration. */
+    public static final String MIGRATION_LABEL = "kubevirt.io/migrationJobUID";
+
+    private KubeVirt() {}
+
+    /** Returns the uid of the VirtualMachineInstance that controls a pod, if the pod is a launcher. */
+    public static Optional<String> instanceOf(ObjectMeta pod) {
+        return pod.ownerReferences().stream()
+                .filter(each -> each.controller()
+                        && each.apiVersion().startsWith("kubevirt.io/")
+                        && each.kind().equals("VirtualMachineInstance"))
+                .map(ObjectMeta.Owner::uid)
+                .findFirst()
+                .filter(uid ->
+                        !uid.isEmpty() && "virt-launcher".equals(pod.labels().get("kubevirt.io")));
+    }
+}
