@@ -67,6 +67,14 @@ class FaultInvariantsIT {
 
             restartWithout(run, Feature.ISOLATE_SUBNETS);
             expect(run, () -> run.cluster().traffic().checkLoss(run.cluster().violations()), Kind.ISOLATION);
+            run.cluster().violations().clear();
+            run.perform("add-launcher 1; check-guest; add-launcher 2");
+            run.cluster()
+                    .host(2)
+                    .shell(
+                            "bridge fdb replace 02:00:00:00:00:05 dev $(ls /sys/class/net | grep vethwepl) master static")
+                    .orFail();
+            expect(run, () -> run.perform("sleep 0"), Kind.GUEST);
         }
 
         try (PlanRun run = new PlanRun(

@@ -20,6 +20,21 @@ final class PlanGenerator {
     private static final int ROUNDS = 3;
     private static final int STEPS_PER_ROUND = 10;
 
+    private static final int MIGRATIONS = 6;
+    private static final List<StepType> DURING_MIGRATION = List.of(
+            StepType.STOP,
+            StepType.STOP,
+            StepType.RESTART,
+            StepType.RESTART,
+            StepType.RESTART,
+            StepType.PAUSE,
+            StepType.TOGGLE,
+            StepType.WIPE,
+            StepType.CUT,
+            StepType.FLUSH_RULES,
+            StepType.DELETE_LAUNCHERS,
+            StepType.DELETE_LAUNCHERS);
+
     private final RandomGenerator random;
     private final Profile profile;
     private final List<String> nodes;
@@ -38,6 +53,37 @@ final class PlanGenerator {
     static Plan generate(int seed, Profile profile) {
         PlanGenerator generator = new PlanGenerator(seed, profile);
         return new Plan(generator.nodes.size(), generator.features(seed), generator.steps(seed));
+    }
+
+    /** Makes a plan in which a guest migrates again and again, with a fault before and after each switch or abort. */
+    static Plan generateMigrations(int seed, Profile profile) {
+        PlanGenerator generator = new PlanGenerator(seed, profile);
+        return new Plan(generator.nodes.size(), generator.features(seed), generator.migrations());
+    }
+
+    private List<Step> migrations() {
+        String current = pick(nodes);
+        List<Step> steps = new ArrayList<>(
+                Step.parseAll("add a 1 cni; add b 2 cni; add c 3 cni; add-launcher " + current + "; check-guest"));
+        for (int round = 0; round < MIGRATIONS; round++) {
+            String target = pick(nodesExcept(current));
+            boolean aborts = random.nextInt(3) == 0;
+            steps.add(new Step(StepType.ADD_LAUNCHER, List.of(target)));
+            Stream.of(
+                            pick(DURING_MIGRATION),
+                            aborts ? StepType.ABORT_MIGRATION : StepType.MIGRATE,
+                            pick(DURING_MIGRATION),
+                            StepType.CHECK_GUEST)
+                    .map(this::step)
+                    .forEach(steps::add);
+            current = aborts ? current : target;
+        }
+        steps.addAll(Step.parseAll("stop-guest; check"));
+        return steps;
+    }
+
+    private Step step(StepType type) {
+        return new Step(type, type.parameters().stream().map(this::draw).toList());
     }
 
     private Set<Feature> features(int seed) {
@@ -69,9 +115,7 @@ final class PlanGenerator {
                     .flatMap(type -> Collections.nCopies(type.weight(harsh), type).stream())
                     .toList();
             for (int i = 0; i < STEPS_PER_ROUND; i++) {
-                StepType type = pick(types);
-                steps.add(new Step(
-                        type, type.parameters().stream().map(this::draw).toList()));
+                steps.add(step(pick(types)));
             }
             steps.addAll(Step.parseAll("fill; check"));
         }

@@ -17,6 +17,7 @@ public final class PlanRun implements AutoCloseable {
     private final AgentSteps agents;
     private final PasswordSteps passwords = new PasswordSteps(this);
     private final HostSteps hosts;
+    private final GuestSteps guests;
     private final NetworkSteps network;
     private final RecoverySteps recovery;
 
@@ -33,6 +34,7 @@ public final class PlanRun implements AutoCloseable {
         containers = new ContainerSteps(this);
         agents = new AgentSteps(cluster, previousRelease);
         hosts = new HostSteps(this);
+        guests = new GuestSteps(this);
         network = new NetworkSteps(cluster);
         recovery = new RecoverySteps(this, plan.features());
     }
@@ -68,6 +70,7 @@ public final class PlanRun implements AutoCloseable {
             cluster.journal().note("  skipped, because " + e.getMessage());
         }
         cluster.wire().check(cluster.violations());
+        guests.checkTarget();
     }
 
     private AssertionError failure(int steps, @Nullable Throwable cause) {
@@ -114,6 +117,10 @@ public final class PlanRun implements AutoCloseable {
 
     AgentSteps agents() {
         return agents;
+    }
+
+    GuestSteps guests() {
+        return guests;
     }
 
     HostSteps hosts() {

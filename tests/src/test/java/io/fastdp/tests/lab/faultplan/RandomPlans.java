@@ -9,9 +9,17 @@ public final class RandomPlans {
     private RandomPlans() {}
 
     public static void assertPasses(Profile profile) {
+        assertPasses(PlanGenerator.generate(Environment.seed(), profile));
+    }
+
+    public static void assertMigrationsPass(Profile profile) {
+        assertPasses(PlanGenerator.generateMigrations(Environment.seed(), profile));
+    }
+
+    private static void assertPasses(Plan generated) {
         String replayed = System.getenv().getOrDefault("FASTDP_E2E_PLAN", "");
         String name = replayed.isBlank() ? "seed-" + Environment.seed() : "replay";
-        Plan plan = replayed.isBlank() ? PlanGenerator.generate(Environment.seed(), profile) : Plan.parse(replayed);
+        Plan plan = replayed.isBlank() ? generated : Plan.parse(replayed);
         try (PlanRun run = new PlanRun(name, plan, () -> Releases.program(Need.PREVIOUS_RELEASE))) {
             run.assertPasses();
         }

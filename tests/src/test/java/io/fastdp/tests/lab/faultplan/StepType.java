@@ -57,6 +57,13 @@ public enum StepType {
             ATTACH_DELAY),
     FILL(never(), (run, in) -> run.containers().fill()),
 
+    ADD_LAUNCHER(never(), (run, in) -> run.guests().prepare(in.host()), NODE),
+    MIGRATE(never(), (run, in) -> run.guests().migrate()),
+    ABORT_MIGRATION(never(), (run, in) -> run.guests().abort()),
+    DELETE_LAUNCHERS(never(), (run, in) -> run.guests().cleanUp()),
+    STOP_GUEST(never(), (run, in) -> run.guests().stop()),
+    CHECK_GUEST(never(), (run, in) -> run.guests().check()),
+
     START(gentle(1), (run, in) -> in.host().agent().start(), NODE),
     STOP(gentle(1), (run, in) -> run.agents().stop(in.host(), in.oneOf(Signal.class)), VICTIM, SIGNAL),
     RESTART(gentle(1), (run, in) -> run.agents().restart(in.host(), in.oneOf(Signal.class)), VICTIM, SIGNAL),

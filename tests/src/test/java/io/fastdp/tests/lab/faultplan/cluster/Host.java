@@ -134,7 +134,7 @@ public final class Host {
         return cluster.lab().directory(this + "-run" + boots);
     }
 
-    Path cniSocket() {
+    public Path cniSocket() {
         return runDirectory().resolve("cni.sock");
     }
 

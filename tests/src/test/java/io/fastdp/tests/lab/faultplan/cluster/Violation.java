@@ -15,6 +15,7 @@ public record Violation(Kind kind, String detail) {
         ISOLATION,
         CLEARTEXT,
         NAME,
+        GUEST,
         ATTACH_REFUSED,
         LEAKED_ADDRESS,
         UNRECORDED_ADDRESS,
