@@ -34,7 +34,12 @@ public final class SystemdHost implements AutoCloseable {
 
     /** Returns the host with this number, from 1 to 9, after its first boot. */
     public static SystemdHost create(int number) {
-        String root = Need.SYSTEMD_ROOT.location().toString();
+        return create(number, Need.SYSTEMD_ROOT);
+    }
+
+    /** The same with another root file system. */
+    public static SystemdHost create(int number, Need files) {
+        String root = files.location().toString();
         SystemdHost host = new SystemdHost(number);
         host.script("create", root).orFail();
         host.script("boot").orFail();

@@ -29,6 +29,10 @@ public enum Need {
     IMAGE,
     PACKAGE,
     SYSTEMD_ROOT,
+    /** The same with libvirt in place of Docker. */
+    LIBVIRT_ROOT,
+    /** QEMU, and the boot files of a small virtual machine. */
+    GUEST_IMAGE,
     CONTAINERD_2,
     COREDNS,
     HELM,

@@ -5,7 +5,9 @@ import io.fastdp.tests.lab.RunningCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
@@ -53,6 +55,17 @@ public record PingReport(int sent, int received, List<Double> times, double long
         return now - report.lastArrival() < UNDER_WAY_SECONDS
                 ? new PingReport(last, report.received, report.times, report.longestGapSeconds, report.text)
                 : report;
+    }
+
+    /** The times at which the requests were sent that were answered, by their numbers, in seconds since 1970. It needs {@code ping -D}. */
+    public NavigableMap<Integer, Double> sendTimes() {
+        List<Integer> numbers = sequence();
+        NavigableMap<Integer, Double> sentAt = new TreeMap<>();
+        Matcher arrival = ARRIVAL.matcher(text);
+        for (int i = 0; arrival.find(); i++) {
+            sentAt.put(numbers.get(i), Double.parseDouble(arrival.group(1)) - times.get(i) / 1e3);
+        }
+        return sentAt;
     }
 
     private double lastArrival() {
