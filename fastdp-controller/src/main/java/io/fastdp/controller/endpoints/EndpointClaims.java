@@ -194,7 +194,10 @@ public final class EndpointClaims {
             }
         });
         for (EndpointClaim claim : of(self).values()) {
-            if (claim.present() && !present.containsKey(claim.mac())) {
+            // The bridge's first list may lack a guest. After a withdrawal, the next claim would be the newest.
+            boolean staysClaimed =
+                    inherited.contains(claim.mac()) && locate(claim.mac()).equals(Optional.of(self));
+            if (claim.present() && !present.containsKey(claim.mac()) && !staysClaimed) {
                 made.add(new EndpointClaim(
                         self, claim.mac(), nextVersion(self, claim.mac(), epochMillis), false, ImmutableSet.of()));
             }

@@ -108,6 +108,7 @@ public final class EndpointGossip implements ComparedGossiper {
      */
     public void setInherited(Set<MacAddress> guests) {
         inherited = Set.copyOf(guests);
+        reassert();
     }
 
     /**

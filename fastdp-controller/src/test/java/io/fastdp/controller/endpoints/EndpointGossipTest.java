@@ -307,9 +307,22 @@ class EndpointGossipTest {
     }
 
     @Test
+    void inheritedGuestIsWithdrawnWhenItsPortHasGone() {
+        gossip.setInherited(wanted(7).keySet());
+        gossip.announce(channel, wanted(7));
+
+        gossip.announce(channel, Map.of());
+        gossip.setInherited(Set.of());
+
+        assertThat(gossip.claims().endpoints(wanted(7).keySet())).isEmpty();
+    }
+
+    @Test
     void inheritedGuestIsNotTakenFromTheNodeToWhichItHasMoved() {
         gossip.setInherited(wanted(7).keySet());
 
+        gossip.announce(channel, wanted(7));
+        gossip.announce(channel, Map.of());
         gossip.announce(channel, wanted(7));
         gossip.onGossip(payload(present(2, 7, 50)));
         gossip.announce(channel, wanted(7));
