@@ -17,8 +17,10 @@ import io.fastdp.tests.lab.guest.LauncherCluster;
 import io.fastdp.tests.lab.guest.LauncherCluster.Launcher;
 import io.fastdp.tests.lab.guest.QemuProcess;
 import io.fastdp.tests.lab.guest.QemuProcess.Pause;
+import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.run.Need;
 import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.lab.traffic.PingReport;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves a real guest back and forth between launcher pods, while a pod on each of three nodes pings it 100 times a second. */
+@OnKernel(LabKernel.UML_FULL)
 @Needs(Need.GUEST_IMAGE)
 class LiveMigrationBench {
     private static final int MIGRATIONS = 10;
@@ -55,7 +58,7 @@ class LiveMigrationBench {
     @ValueSource(strings = {"idle", "busy"})
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void outage(String load) throws IOException {
-        cluster.start();
+        cluster.start("WEAVE_PASSWORD=only for this benchmark");
         TestPod guest = TestPod.existing(cluster.lab(), "qemu", CIDR);
         TestPod third = cluster.clients().get(2);
         Launcher source = cluster.launch(1);
