@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.drops;
 
+import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
+
 import com.google.common.collect.Iterables;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.firewall.table.HookPriority;
@@ -57,7 +59,6 @@ final class SamplingTable {
     private static final String PORTS = "ports";
     private static final String TUNNEL = "tunnel";
     private static final String AFTER_NAT = "after-nat";
-    private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
     private static final int SYN = 2;
     private static final FieldValue TRANSLATED =
             FieldValue.u32(TrackedConnection.SOURCE_NAT | TrackedConnection.DESTINATION_NAT);

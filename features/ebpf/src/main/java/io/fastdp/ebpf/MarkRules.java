@@ -5,6 +5,7 @@ import static io.fastdp.netlink.nft.FieldValue.u8;
 import static io.fastdp.netlink.nft.PacketField.CONNECTION_STATE;
 import static io.fastdp.netlink.nft.PacketField.CONNECTION_STATUS;
 import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
+import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
 
 import com.google.common.primitives.Longs;
 import io.fastdp.controller.device.DeviceNames;
@@ -43,7 +44,6 @@ final class MarkRules {
     private static final int INSPECTED = 1 << 6 | 1 << 13;
 
     private static final int TCP = 6;
-    private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
     private static final int RST = 4;
     private static final FieldValue DNS_PORT = FieldValue.be16(53);
     private static final PacketField TCP_NUMBERS = PacketField.transport(4, 8);

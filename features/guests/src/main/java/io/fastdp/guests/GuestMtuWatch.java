@@ -1,5 +1,7 @@
 package io.fastdp.guests;
 
+import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
+
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
@@ -60,7 +62,6 @@ public final class GuestMtuWatch implements Closeable {
     private static final int SYN = 2;
     private static final int HEADERS = 40;
     private static final PacketField TTL = PacketField.network(8, 1);
-    private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
 
     /** All common systems put the MSS first. The option has the kind 2 and the length 4. */
     private static final PacketField FIRST_OPTION = PacketField.transport(20, 2);

@@ -95,6 +95,11 @@ public final class PacketField {
 
     public static final PacketField DESTINATION_PORT = transport(2, 2);
 
+    /** One octet: 1 = FIN, 2 = SYN, 4 = RST, 16 = ACK. */
+    public static final PacketField TCP_FLAGS = transport(13, 1);
+
+    public static final PacketField ARP_SENDER_IP = network(14, 4);
+
     /**
      * Type of the source address as seen from this host, {@code RTN_} of linux/rtnetlink.h: 2 = its own. Refused in
      * tables for bridges.

@@ -1,5 +1,7 @@
 package io.fastdp.fixed.reserved;
 
+import static io.fastdp.netlink.nft.PacketField.ARP_SENDER_IP;
+
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.DeviceNames;
@@ -43,7 +45,6 @@ import java.util.function.Consumer;
  */
 public final class SharedGateway implements Closeable {
     private static final String TO_GATEWAY = "to-gateway";
-    private static final PacketField ARP_SENDER = PacketField.network(14, 4);
     private static final PacketField ICMPV6_TYPE = PacketField.transport(0, 1);
     private static final PacketField TARGET = PacketField.transport(8, 16);
     private static final int ICMPV6 = 58;
@@ -102,7 +103,7 @@ public final class SharedGateway implements Closeable {
             for (InetAddress address : each.addresses()) {
                 FieldValue value = FieldValue.address(address);
                 NftRule.Builder claim = address instanceof Inet4Address
-                        ? ofType(EtherTypes.ARP).is(ARP_SENDER, value)
+                        ? ofType(EtherTypes.ARP).is(ARP_SENDER_IP, value)
                         : discovery(ADVERTISEMENT).is(TARGET, value);
                 rules.add(claim.isNot(PacketField.SOURCE_MAC, FieldValue.mac(each.mac()))
                         .drop());

@@ -3,6 +3,7 @@ package io.fastdp.nat.kernel;
 import static io.fastdp.controller.device.DeviceNames.WIREGUARD;
 import static io.fastdp.netlink.nft.FieldValue.be16;
 import static io.fastdp.netlink.nft.FieldValue.u8;
+import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
 
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
@@ -31,7 +32,6 @@ final class TunnelRules {
     private static final String FROM_TUNNEL = "from-tunnel";
     private static final int TCP = 6;
     private static final int UDP = 17;
-    private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
     private static final int ACK = 0x10;
 
     private TunnelRules() {}

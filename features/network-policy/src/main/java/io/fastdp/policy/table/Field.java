@@ -24,14 +24,14 @@ public enum Field {
     /** EtherType of a frame on a bridge: IPv4, IPv6, ARP. */
     ETHER_TYPE(FieldType.PORT, PacketField.ETHER_TYPE),
     /** The sender's IPv4 address; the rule must also match ARP. */
-    ARP_SENDER(FieldType.IPV4_ADDRESS, PacketField.network(14, 4)),
+    ARP_SENDER(FieldType.IPV4_ADDRESS, PacketField.ARP_SENDER_IP),
     /** The protocol in the IP header. */
     PROTOCOL(FieldType.PROTOCOL, PacketField.PROTOCOL),
     /** The port of TCP, UDP or SCTP. The rule or the key must also match the protocol, as for the next three fields. */
     DESTINATION_PORT(FieldType.PORT, PacketField.DESTINATION_PORT),
     SOURCE_PORT(FieldType.PORT, PacketField.SOURCE_PORT),
     ICMPV6_TYPE(FieldType.PROTOCOL, PacketField.transport(0, 1)),
-    TCP_FLAGS(FieldType.PROTOCOL, PacketField.transport(13, 1)),
+    TCP_FLAGS(FieldType.PROTOCOL, PacketField.TCP_FLAGS),
     /** The number of answer records in a DNS message over UDP. */
     DNS_ANSWERS(FieldType.PORT, PacketField.transport(14, 2)),
     /** Has exactly one bit, such as {@link #INVALID}, {@link #ESTABLISHED} or {@link #RELATED}. */

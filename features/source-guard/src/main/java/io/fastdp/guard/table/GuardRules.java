@@ -1,5 +1,7 @@
 package io.fastdp.guard.table;
 
+import static io.fastdp.netlink.nft.PacketField.ARP_SENDER_IP;
+
 import com.google.common.collect.ObjectArrays;
 import com.google.common.collect.Range;
 import io.fastdp.firewall.table.TableContent;
@@ -72,7 +74,6 @@ final class GuardRules {
     private static final PacketField SOURCE_MAC_AND_TYPE = PacketField.link(6, 8);
     private static final PacketField VLAN_TAG = PacketField.link(14, 2);
     private static final PacketField ARP_SENDER_MAC = PacketField.network(8, 6);
-    private static final PacketField ARP_SENDER_IP = PacketField.network(14, 4);
     private static final PacketField IPV4_PROTOCOL = PacketField.network(9, 1);
     private static final PacketField ICMP_TYPE = PacketField.transport(0, 1);
 
