@@ -93,7 +93,7 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
     HeldPeers withBypassedNeighbours(ForwardingState before, RoutingTable next, Duration now) {
         RoutingTable routes = before.mesh().routingTable();
         List<PeerEntry> bypassed = routes.peers().values().stream()
-                .filter(entry -> entry.isNeighbour() && !byName.containsKey(entry.name()))
+                .filter(entry -> entry.isNeighbour() && !before.held().byName().containsKey(entry.name()))
                 .filter(entry -> !before.endpoints().departed().contains(entry.name()))
                 .filter(entry ->
                         next.peer(entry.name()).filter(it -> !it.isNeighbour()).isPresent())
@@ -106,7 +106,7 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
         }
         Map<PeerName, HeldPeer> all =
                 new LinkedHashMap<>(hold(routes, before.mesh().settled(now), bypassed, now, false).byName);
-        all.replaceAll((name, held) -> byName.containsKey(name) ? held : held.returned(now));
+        bypassed.forEach(entry -> all.computeIfPresent(entry.name(), (name, held) -> held.returned(now)));
         return new HeldPeers(ImmutableMap.copyOf(all));
     }
 
