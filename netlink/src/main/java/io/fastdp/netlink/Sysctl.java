@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reads and writes kernel settings below {@code /proc/sys/net}. They belong to the network namespace of the thread that
@@ -87,5 +89,16 @@ public final class Sysctl {
             throw new IllegalArgumentException("\"" + path + "\" leads out of " + directory);
         }
         return file;
+    }
+
+    /** The IP versions whose bridged packets meet neither conntrack nor the IP firewall. */
+    public static Set<IpVersion> withoutBridgeNetfilter() throws IOException {
+        Set<IpVersion> versions = EnumSet.noneOf(IpVersion.class);
+        for (IpVersion version : IpVersion.values()) {
+            if (read(version.bridgeNetfilterSysctl()).orElse("0").equals("0")) {
+                versions.add(version);
+            }
+        }
+        return versions;
     }
 }

@@ -9,7 +9,6 @@ import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.nft.NftFamily;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +32,7 @@ final class MarkTables implements Closeable {
 
     /** Adapts the tables to the sysctls of br_netfilter, and returns whether those have changed. */
     boolean followBridgeNetfilter() throws IOException {
-        Set<IpVersion> now = EnumSet.noneOf(IpVersion.class);
-        for (IpVersion version : IpVersion.values()) {
-            if (Sysctl.read(version.bridgeNetfilterSysctl()).orElse("0").equals("0")) {
-                now.add(version);
-            }
-        }
+        Set<IpVersion> now = Sysctl.withoutBridgeNetfilter();
         if (now.equals(bypassing)) {
             return false;
         }

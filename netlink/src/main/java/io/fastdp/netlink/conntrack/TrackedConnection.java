@@ -18,6 +18,9 @@ public record TrackedConnection(
     /** The entry is not evicted when the table is full. */
     public static final int ASSURED = 4;
 
+    /** The entry is in the table. The kernel puts it there when its first packet has passed all hooks. */
+    public static final int CONFIRMED = 8;
+
     /** Its source is translated. */
     public static final int SOURCE_NAT = 16;
 

@@ -4,10 +4,12 @@ import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.NetfilterMessage;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Encodes and decodes the elements of nftables sets. Stateless.
@@ -56,20 +58,46 @@ final class ElementCodec {
     /** Decodes the elements of a set from all messages, in the order of their keys. */
     static List<NftElement> read(boolean ranges, List<ByteBuffer> payloads) {
         List<Installed> installed = new ArrayList<>();
-        for (ByteBuffer payload : payloads) {
-            AttributeReader from = NetfilterMessage.attributes(payload);
-            while (from.next()) {
-                if (from.type() == Nft.NFTA_SET_ELEM_LIST_ELEMENTS) {
-                    AttributeReader list = from.nested();
-                    while (list.next()) {
-                        installed.add(read(list.nested()));
-                    }
-                }
-            }
-        }
+        payloads.forEach(payload -> forEach(payload, element -> installed.add(read(element))));
         // Of adjacent ranges, the end of the first is sorted before the beginning of the second.
         installed.sort(Comparator.comparing(Installed::key).thenComparing(each -> !each.end()));
         return join(ranges, installed);
+    }
+
+    /** Passes on the attributes of each element of one message. */
+    static void forEach(ByteBuffer payload, Consumer<AttributeReader> action) {
+        AttributeReader from = NetfilterMessage.attributes(payload);
+        if (from.seek(Nft.NFTA_SET_ELEM_LIST_ELEMENTS)) {
+            AttributeReader list = from.nested();
+            while (list.next()) {
+                action.accept(list.nested());
+            }
+        }
+    }
+
+    static CountedElement readCounted(AttributeReader from) {
+        FieldValue key = FieldValue.of();
+        long packets = 0;
+        long expiresIn = 0;
+        while (from.next()) {
+            switch (from.type()) {
+                case Nft.NFTA_SET_ELEM_KEY -> key = value(from.nested());
+                case Nft.NFTA_SET_ELEM_EXPIRATION -> expiresIn = from.be64();
+                case Nft.NFTA_SET_ELEM_EXPR -> packets = packets(from.nested());
+                default -> {
+                    // such as the padding of 64-bit values
+                }
+            }
+        }
+        return new CountedElement(key, packets, Duration.ofMillis(expiresIn));
+    }
+
+    private static long packets(AttributeReader counter) {
+        if (!counter.seek(Nft.NFTA_EXPR_DATA)) {
+            return 0;
+        }
+        AttributeReader data = counter.nested();
+        return data.seek(Nft.NFTA_COUNTER_PACKETS) ? data.be64() : 0;
     }
 
     private static Installed read(AttributeReader from) {

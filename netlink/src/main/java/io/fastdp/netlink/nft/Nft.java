@@ -90,6 +90,8 @@ final class Nft {
     static final int NFTA_SET_ELEM_KEY = 1;
     static final int NFTA_SET_ELEM_DATA = 2;
     static final int NFTA_SET_ELEM_FLAGS = 3;
+    static final int NFTA_SET_ELEM_EXPIRATION = 5;
+    static final int NFTA_SET_ELEM_EXPR = 7;
     static final int NFTA_SET_ELEM_OBJREF = 9;
     static final int NFTA_SET_ELEM_KEY_END = 10;
     static final int NFT_SET_ELEM_INTERVAL_END = 1;
@@ -122,6 +124,7 @@ final class Nft {
     static final int NFTA_DYNSET_SET_NAME = 1;
     static final int NFTA_DYNSET_OP = 3;
     static final int NFTA_DYNSET_SREG_KEY = 4;
+    static final int NFTA_DYNSET_EXPR = 7;
     static final int NFT_DYNSET_OP_UPDATE = 1;
     static final int NFTA_OBJREF_SET_SREG = 3;
     static final int NFTA_OBJREF_SET_NAME = 4;

@@ -251,6 +251,13 @@ public record NftExpression(String name, ByteBuffer attributes) {
                         .be32(Nft.NFTA_DYNSET_SREG_KEY, Nft.NFT_REG_1));
     }
 
+    /** Like {@link #renew(String)}, and evaluates the element's own copy of a stateful expression. */
+    static NftExpression renew(String set, NftExpression state) {
+        return of(
+                "dynset",
+                to -> to.putBytes(renew(set).attributes()).nestFlagged(Nft.NFTA_DYNSET_EXPR, state::writeContent));
+    }
+
     /** Looks up a counter in a map by the register and those after it, and counts; the rule ends if there is none. */
     static NftExpression counterFrom(String map) {
         return of(
@@ -361,10 +368,11 @@ public record NftExpression(String name, ByteBuffer attributes) {
     }
 
     void writeTo(AttributeWriter list) {
-        list.nestFlagged(
-                Nft.NFTA_LIST_ELEM,
-                each -> each.string(Nft.NFTA_EXPR_NAME, name)
-                        .nestFlagged(Nft.NFTA_EXPR_DATA, data -> data.putBytes(attributes())));
+        list.nestFlagged(Nft.NFTA_LIST_ELEM, this::writeContent);
+    }
+
+    private void writeContent(AttributeWriter to) {
+        to.string(Nft.NFTA_EXPR_NAME, name).nestFlagged(Nft.NFTA_EXPR_DATA, data -> data.putBytes(attributes()));
     }
 
     static NftExpression read(AttributeReader from) {

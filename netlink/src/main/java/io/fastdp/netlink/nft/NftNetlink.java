@@ -205,10 +205,42 @@ public final class NftNetlink implements Closeable {
 
     /** Whether a set or map without ranges has this key. It is false if there is no such table or set. */
     public boolean contains(TableName table, NftSet set, FieldValue key) throws NetlinkException {
+        return lookUp(table, set, key).isPresent();
+    }
+
+    /** The element with this key in a set whose elements have counters; empty if there is no such key, set or table. */
+    public Optional<CountedElement> counted(TableName table, NftSet set, FieldValue key) throws NetlinkException {
+        List<NetlinkMessage> replies = lookUp(table, set, key).orElse(List.of());
+        return NetlinkCalls.decoding("read a counter of a set", () -> {
+            List<CountedElement> found = new ArrayList<>();
+            replies.forEach(
+                    reply -> ElementCodec.forEach(reply.payload(), each -> found.add(ElementCodec.readCounted(each))));
+            return found.stream().findFirst();
+        });
+    }
+
+    /**
+     * Streams the elements of such a set. While packets or programs change the ruleset, an element may be missing or come twice.
+     *
+     * @param elements must not use this socket
+     */
+    public void eachCounted(TableName table, NftSet set, Consumer<CountedElement> elements) throws NetlinkException {
+        AttributeWriter ofSet = NftCodec.elements(table.family().number(), table.name(), set.name());
+        NetlinkCalls.attempt(
+                () -> socket.stream(
+                        "list set " + set.name() + " of table " + table,
+                        get(Nft.NFT_MSG_GETSETELEM, ofSet.toByteBuffer()),
+                        reply -> ElementCodec.forEach(
+                                reply.payload(), each -> elements.accept(ElementCodec.readCounted(each)))),
+                Errno.ENOENT,
+                Errno.EAGAIN);
+    }
+
+    private Optional<List<NetlinkMessage>> lookUp(TableName table, NftSet set, FieldValue key) throws NetlinkException {
         AttributeWriter question = NftCodec.elements(table.family().number(), table.name(), set.name());
         question.nestFlagged(
                 Nft.NFTA_SET_ELEM_LIST_ELEMENTS, list -> ElementCodec.write(set, NftElement.of(key), false, list));
-        return NetlinkCalls.attempt(
+        return NetlinkCalls.ifPresent(
                 () -> socket.query(
                         "look up an element of set " + set.name() + " of table " + table,
                         get(Nft.NFT_MSG_GETSETELEM, question.toByteBuffer())),

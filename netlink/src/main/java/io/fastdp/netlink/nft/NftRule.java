@@ -9,10 +9,7 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -50,15 +47,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
     /** The new destination, if the rule performs destination NAT to one address and port. */
     public Optional<InetSocketAddress> newDestination() {
-        Map<Integer, byte[]> registers = new HashMap<>();
-        for (NftExpression each : expressions) {
-            each.loadTo(registers);
-            Optional<InetSocketAddress> destination = each.newDestination(registers);
-            if (destination.isPresent()) {
-                return destination;
-            }
-        }
-        return Optional.empty();
+        return NftSequences.newDestination(expressions);
     }
 
     /** A builder without conditions. */
@@ -71,7 +60,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
      * the negation, and others use the named forms, such as {@link #is} and {@link #isNot}. Not thread-safe.
      */
     public static final class Builder {
-        private static final int IFNAMSIZ = 16; // linux/if.h
+
         private static final int RTN_LOCAL = 2; // linux/rtnetlink.h
         /** Bits of NF_CT_STATE_BIT, linux/netfilter/nf_conntrack_common.h. */
         private static final int INVALID = 1;
@@ -181,7 +170,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         private Builder device(int key, String device, boolean is) {
             return add(
                     NftExpression.meta(key),
-                    NftExpression.compare(is, Arrays.copyOf(device.getBytes(UTF_8), IFNAMSIZ)));
+                    NftExpression.compare(is, FieldValue.name(device).octets()));
         }
 
         /**
@@ -284,13 +273,8 @@ public record NftRule(List<NftExpression> expressions, String comment) {
             return load(fields).add(is ? NftExpression.in(set) : NftExpression.notIn(set));
         }
 
-        /** Each field is loaded into the register after the previous one. */
         private Builder load(PacketField... fields) {
-            int register = Nft.NFT_REG32_00;
-            for (PacketField field : fields) {
-                expressions.addAll(field.load(register));
-                register += field.registers();
-            }
+            expressions.addAll(PacketField.concatenation(fields));
             return this;
         }
 
@@ -355,6 +339,16 @@ public record NftRule(List<NftExpression> expressions, String comment) {
          */
         public Builder renew(String set, PacketField... fields) {
             return load(fields).add(NftExpression.renew(set));
+        }
+
+        /** Like {@link #renew}, and counts the packet in the element. Since Linux 5.7, {@link #isIn} counts it too. */
+        public Builder renewAndCount(String set, PacketField... fields) {
+            return load(fields).add(NftExpression.renew(set, NftExpression.counter()));
+        }
+
+        /** Like {@link #limit}, but for each value of a field. The expiring set keeps the token buckets. */
+        public Builder limitEach(String set, PacketField field, int perSecond, int burst) {
+            return load(field).add(NftExpression.renew(set, NftExpression.limit(perSecond, burst)));
         }
 
         /** Matches packets whose concatenated fields are in a map of counters, and counts each in its counter. */

@@ -2,8 +2,13 @@ package io.fastdp.netlink.nft;
 
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The conditions and statements of {@link NftRule.Builder} that take several expressions. Stateless. */
 final class NftSequences {
@@ -116,5 +121,18 @@ final class NftSequences {
                 .order(ByteOrder.nativeOrder())
                 .putInt(value)
                 .array();
+    }
+
+    /** The address and port to which these expressions translate the destination, if both are constants. */
+    static Optional<InetSocketAddress> newDestination(List<NftExpression> expressions) {
+        Map<Integer, byte[]> registers = new HashMap<>();
+        for (NftExpression each : expressions) {
+            each.loadTo(registers);
+            Optional<InetSocketAddress> destination = each.newDestination(registers);
+            if (destination.isPresent()) {
+                return destination;
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -4,6 +4,7 @@ import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -199,6 +200,17 @@ public final class PacketField {
         boolean corrects = equals(IPV4_SOURCE_WITH_CHECKSUMS);
         return NftExpression.write(
                 at.header(), at.offset(), at.length(), corrects ? IPV4_CHECKSUM_OFFSET : 0, corrects);
+    }
+
+    /** Loads each field into the register after the previous one. */
+    static List<NftExpression> concatenation(PacketField... fields) {
+        List<NftExpression> all = new ArrayList<>();
+        int register = Nft.NFT_REG32_00;
+        for (PacketField field : fields) {
+            all.addAll(field.load(register));
+            register += field.registers();
+        }
+        return all;
     }
 
     /** How many registers of four octets it fills. */
