@@ -32,6 +32,7 @@
     <module>platforms/cni</module>
     <module>platforms/docker</module>
     <module>diagnostics</module>
+    <module>features/flows</module>
     <module>agent</module>
     <module>tests</module>
   </modules>
@@ -161,6 +162,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>guests</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>flows</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -103,6 +103,11 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>flows</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>multicast</artifactId>
       <scope>test</scope>
     </dependency>

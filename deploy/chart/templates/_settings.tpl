@@ -19,7 +19,7 @@
 {{- if and (eq $mode "secondary") (eq (include "fastdp.boolean" (toString $env.DIRECT_ROUTING)) "true") }}
 {{- fail "env.DIRECT_ROUTING is on, but the nodes do not route a secondary network: remove it" }}
 {{- end }}
-{{- range list "EBPF" "NAT_TRAVERSAL" "ISOLATE_SUBNETS" }}
+{{- range list "EBPF" "FLOWS" "NAT_TRAVERSAL" "ISOLATE_SUBNETS" }}
 {{- if and (eq $mode "secondary") (eq (include "fastdp.boolean" (toString (get $env .))) "true") }}
 {{- fail (printf "env.%s is on, but a secondary network cannot use it: remove it" .) }}
 {{- end }}

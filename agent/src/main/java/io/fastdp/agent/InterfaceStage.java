@@ -87,7 +87,8 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
             PolicyControl enforced = policies.get();
             hooks = hooks.withAdmission("the pod's network policies", pod -> enforced.admit(pod.hostIndex()));
         }
-        var platform = new FeatureContext.Platform(core.host().rpc(), agent.extension.podApi(), policies);
+        var platform = new FeatureContext.Platform(
+                core.host().rpc(), agent.extension.podApi(), policies, agent.extension::isServiceAddress);
         for (Feature.Instance<?> feature : agent.features.instances()) {
             hooks = feature.attachmentHooks(platform, hooks);
         }

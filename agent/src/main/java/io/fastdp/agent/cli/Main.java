@@ -18,6 +18,7 @@ import io.fastdp.agent.cli.diagnostics.CaptureCommand;
 import io.fastdp.agent.cli.diagnostics.DoctorCommand;
 import io.fastdp.agent.cli.diagnostics.DropsCommand;
 import io.fastdp.agent.cli.diagnostics.EventsCommand;
+import io.fastdp.agent.cli.diagnostics.FlowsCommand;
 import io.fastdp.agent.cli.diagnostics.PolicyCommand;
 import io.fastdp.agent.cli.diagnostics.TraceCommand;
 import io.fastdp.agent.cli.diagnostics.VerifyCommand;
@@ -232,6 +233,7 @@ public final class Main {
                 new BundleCommand(client(), environment, Path.of(SetupCniCommand.CONFIG_DIRECTORY), console)
                         .run(arguments);
             case EVENTS -> new EventsCommand(client(), console).run(arguments);
+            case FLOWS -> new FlowsCommand(client(), System.in, console).run(arguments);
             case HAND_BACK -> new HandBackCommand(client(), console).run(arguments);
             case RESET -> reset(arguments);
             case BRIDGE_TYPE -> new BridgeInfoCommands(console).type(arguments);

@@ -9,8 +9,10 @@ import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.enforcement.PolicyControl;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,5 +30,9 @@ public record FeatureContext(
         ConnectionCache cache,
         Closer parts) {
     /** What a feature may ask during an attachment. Only Kubernetes has an API server and policies. */
-    public record Platform(PeerRpc rpc, Optional<ApiServerClient> api, Optional<PolicyControl> policies) {}
+    public record Platform(
+            PeerRpc rpc,
+            Optional<ApiServerClient> api,
+            Optional<PolicyControl> policies,
+            Predicate<InetAddress> isServiceAddress) {}
 }

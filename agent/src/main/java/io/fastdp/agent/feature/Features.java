@@ -27,6 +27,7 @@ public final class Features {
             new GuardFeature(),
             new FixedAddressFeature(),
             new GuestFeature(),
+            new FlowsFeature(),
             new IsolationFeature(),
             new RestrictedApiFeature(),
             new PasswordFeature());

@@ -98,11 +98,10 @@ final class GuardFeature implements Feature<GuardFeature.Settings, GuardStatus> 
         }
 
         private Optional<String> dockerName(Attachment container) {
-            var port = new LocalInterface(
-                    container.identifier().orElse(""), container.pod(), container.hostLink(), container.addresses());
+
             return new DockerContainers(
                             DockerRuntime.at(context.config().docker().map(DockerOptions::api)))
-                    .of(port)
+                    .of(LocalInterface.of(container))
                     .map(ContainerRuntime.Listed::name);
         }
 

@@ -90,6 +90,9 @@ public enum LaunchFlag {
     EBPF(Group.FORWARDING, """
             Let established connections skip the bridge and netfilter, with a cache in eBPF. It needs Linux 6.6. It
             changes two conntrack settings for the whole node, and hides most packets from the host's rules."""),
+    FLOWS(Group.FORWARDING, """
+            Count the containers' connections, and keep seven days of them for `fastdp flows`, `policy check` and
+            `policy suggest`."""),
     MULTICAST_SNOOPING(Group.FORWARDING, """
             Send a multicast group's frames only to nodes whose containers have joined the group. Nodes without this
             flag are sent all groups."""),

@@ -158,8 +158,7 @@ public final class GroupListingBuilder {
         ContainerDirectory directory = ContainerDirectory.local(ContainerRuntime.NONE);
         Map<MacAddress, Subscriber> subscribers = new HashMap<>();
         for (Attachment container : containers) {
-            LocalInterface local = new LocalInterface(
-                    container.identifier().orElse(""), container.pod(), container.hostLink(), container.addresses());
+            LocalInterface local = LocalInterface.of(container);
             List<String> addresses = local.addresses().stream()
                     .sorted(Comparator.comparing((InetAddress address) -> address instanceof Inet6Address)
                             .thenComparing(InetAddresses::toAddrString))

@@ -71,7 +71,9 @@ final class PeerRpcHandler {
             names.forEach(name -> peers.add(named(rpc, name)));
         }
         List<CompletableFuture<RpcResult>> responses = peers.stream()
-                .map(peer -> rpc.request(peer, kind, arguments, timeout))
+                .map(peer -> peers.size() == 1
+                        ? rpc.requestSingle(peer, kind, arguments, timeout)
+                        : rpc.request(peer, kind, arguments, timeout))
                 .toList();
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(all -> new ApiResponse(200, "application/json", json(responses)));

@@ -7,6 +7,8 @@ import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.report.RowJudge;
 import io.fastdp.kubernetes.objects.ObjectList;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.explain.DestinationNat;
@@ -20,6 +22,7 @@ import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -74,7 +77,7 @@ final class PolicyHandler {
 
     private static CompletionStage<PolicyReport> ask(PolicyQueries questions, ApiRequest request) {
         return switch (request.path()) {
-            case CHECK -> questions.change(policies(request.required("policies")));
+            case CHECK -> check(questions, request);
             case EXPLAIN ->
                 questions.connection(
                         request.required("source"),
@@ -83,6 +86,25 @@ final class PolicyHandler {
                         nat(request));
             default -> questions.isolation(request.isTrue("all"));
         };
+    }
+
+    /** The caller brings the recorded rows, so that this path reveals nothing of the history. */
+    private static CompletionStage<PolicyReport> check(PolicyQueries questions, ApiRequest request) {
+        List<Policy> changed = policies(request.required("policies"));
+        Optional<String> recorded = request.first("recorded");
+        if (recorded.isEmpty()) {
+            return questions.change(changed, request.isTrue("skip-ended"));
+        }
+        try {
+            return RowJudge.judge(
+                            questions,
+                            changed,
+                            NodeHistory.decode(
+                                    Base64.getUrlDecoder().decode(recorded.get()), RowJudge.MAX_INFLATED_BYTES))
+                    .thenApply(cuts -> new PolicyReport(JsonWriter.compact(cuts), cuts));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("parameter \"recorded\" is not a flow history: " + e.getMessage(), e);
+        }
     }
 
     private static DestinationNat nat(ApiRequest request) {

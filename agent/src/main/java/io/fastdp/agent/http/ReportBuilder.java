@@ -15,6 +15,7 @@ import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.CacheReport;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.EspOffloadReport;
+import io.fastdp.diagnostics.report.FlowHistoryReport;
 import io.fastdp.diagnostics.report.GuestReport;
 import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -65,6 +66,7 @@ final class ReportBuilder {
                 NatFormatter.report(status),
                 status.feature(FixedStatus.class).map(FixedRangeFormatter::report),
                 status.feature(GuestReport.class),
+                status.feature(FlowHistoryReport.class),
                 status.feature(MulticastStatus.class)
                         .map(multicast -> MulticastFormatter.report(multicast, status.router())),
                 status.feature(GuardStatus.class).map(guard -> guard.state().code()),

@@ -6,6 +6,7 @@ import io.fastdp.agent.status.CapturedReport;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.controller.membership.PasswordRotation;
 import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.FlowHistoryReport;
 import io.fastdp.diagnostics.report.GuestReport;
 import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.direct.DirectRoutingStatus;
@@ -106,6 +107,7 @@ class MetricsDocumentTest {
                                 .with(tunnels)
                                 .with(names)
                                 .with(new GuestReport(List.of(), List.of()))
+                                .with(new FlowHistoryReport(0, 0, Optional.empty()))
                                 .with(new FixedStatus(Cidr.parse("10.47.0.0/16"), List.of(), Optional.empty()))
                                 .failures(Map.of("fixed", 0L))
                                 .with(new GuardStatus(GuardStatus.State.ON, Map.of()))

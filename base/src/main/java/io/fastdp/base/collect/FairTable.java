@@ -1,4 +1,4 @@
-package io.fastdp.policy.names;
+package io.fastdp.base.collect;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,6 +49,11 @@ public final class FairTable<O, K, V> {
             evicted.add(oldest);
         }
         return evicted;
+    }
+
+    /** How much of the capacity is taken. */
+    public int weight() {
+        return weight;
     }
 
     /** Removes an entry, and returns its value. */

@@ -28,6 +28,7 @@ public enum AgentFile {
     CLUSTER_POLICIES("cluster-policies", Lifetime.UNTIL_RESET),
     NO_HOST_RULES("no-host-rules", Lifetime.UNTIL_RESET),
     EVENTS("events", Lifetime.UNTIL_RESET),
+    FLOWS("flows", Lifetime.UNTIL_RESET),
     BUNDLE("bundle.tar.gz", Lifetime.UNTIL_RESET),
     PASSWORD_USE("password-use", Lifetime.UNTIL_RESET),
     STATE("state.json", Lifetime.UNTIL_REJOIN),

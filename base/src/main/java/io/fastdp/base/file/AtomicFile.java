@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Replaces files so that a reader, a crash or a loss of power finds either the old content or the new. */
 public final class AtomicFile {
@@ -27,7 +28,7 @@ public final class AtomicFile {
 
     /** Writes a file's next content to a temporary file beside it, and returns that for {@link #move}. */
     public static Path prepare(Path file, byte[]... parts) throws IOException {
-        Path temporary = Path.of(file + ".new");
+        Path temporary = temporaryOf(file);
         try (FileChannel out = FileChannel.open(temporary, CREATE, WRITE, TRUNCATE_EXISTING)) {
             for (byte[] part : parts) {
                 // The JDK copies each slice into a native buffer, which the thread then keeps.
@@ -38,6 +39,18 @@ public final class AtomicFile {
             out.force(true);
         }
         return temporary;
+    }
+
+    /** Like {@link #prepare}, for content that only the file's owner may read. */
+    public static Path preparePrivate(Path file, byte[]... parts) throws IOException {
+        Files.deleteIfExists(temporaryOf(file));
+        Files.createFile(
+                temporaryOf(file), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        return prepare(file, parts);
+    }
+
+    private static Path temporaryOf(Path file) {
+        return Path.of(file + ".new");
     }
 
     /** Renames a file durably, and replaces the target. */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * needed and their answers are cached, so use a new instance for each command. Blocking; not thread-safe.
  */
 public final class ContainerDirectory {
-    private static final String NAMESPACE = "netns:";
+    static final String NAMESPACE = "netns:";
     private static final int MAX_SHOWN = 3;
 
     private final DockerContainers docker;

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.lookup;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.attach.PodRef;
 import java.net.InetAddress;
@@ -24,6 +25,20 @@ public record LocalInterface(String identifier, Optional<PodRef> pod, String por
 
     public static LocalInterface of(ContainerDevice device) {
         return new LocalInterface(device.identifier(), device.pod(), device.port(), device.addresses());
+    }
+
+    public static LocalInterface of(Attachment container) {
+        return new LocalInterface(
+                container.identifier().orElse(""), container.pod(), container.hostLink(), container.addresses());
+    }
+
+    /** The best name without Docker: the identifier or its short container id. It is empty if only Docker has one. */
+    public Optional<String> ownName() {
+        return containerId()
+                .map(id -> id.substring(0, DockerContainers.SHORT_ID))
+                .or(() -> Optional.of(identifier)
+                        .filter(any -> !isAnonymous())
+                        .map(it -> it.replaceFirst("^" + ContainerDirectory.NAMESPACE, "")));
     }
 
     /** The id that Docker or a container runtime gave the container, if the identifier contains it. */

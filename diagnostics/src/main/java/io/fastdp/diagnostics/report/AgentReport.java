@@ -53,6 +53,7 @@ public record AgentReport(
         @JsonMember("NATTraversal") Optional<NatReport> natTraversal,
         Optional<FixedRangeReport> fixedRange,
         Optional<GuestReport> guests,
+        Optional<FlowHistoryReport> flowHistory,
         Optional<MulticastReport> multicast,
         Optional<String> sourceGuard,
         Optional<IsolationReport> isolation,

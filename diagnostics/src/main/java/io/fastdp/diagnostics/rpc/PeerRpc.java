@@ -93,10 +93,12 @@ public final class PeerRpc implements AutoCloseable {
     /** A request that awaits its response. */
     private static final class PendingRequest {
         private final PeerId peer;
+        private final boolean isBudgeted;
         private final CompletableFuture<RpcResult> result = new CompletableFuture<>();
         private volatile boolean acknowledged;
 
-        PendingRequest(PeerId peer) {
+        PendingRequest(PeerId peer, boolean isBudgeted) {
+            this.isBudgeted = isBudgeted;
             this.peer = peer;
         }
     }
@@ -153,6 +155,17 @@ public final class PeerRpc implements AutoCloseable {
      * @return a future that never fails: errors are reported in the result's outcome
      */
     public CompletableFuture<RpcResult> request(PeerName peer, String kind, JsonField arguments, Duration maxWait) {
+        return request(peer, kind, arguments, maxWait, /* isBudgeted= */ true);
+    }
+
+    /** Like {@link #request}, but exempt from the limit on all responses. The caller must not hold many results at once. */
+    public CompletableFuture<RpcResult> requestSingle(
+            PeerName peer, String kind, JsonField arguments, Duration maxWait) {
+        return request(peer, kind, arguments, maxWait, /* isBudgeted= */ false);
+    }
+
+    private CompletableFuture<RpcResult> request(
+            PeerName peer, String kind, JsonField arguments, Duration maxWait, boolean isBudgeted) {
         Optional<PeerId> known =
                 view.get().topology().peer(peer).map(PeerDescription::summary).map(it -> it.id());
         PeerId id = known.orElseGet(() -> new PeerId(peer, ""));
@@ -176,12 +189,12 @@ public final class PeerRpc implements AutoCloseable {
                     Detail.WEAVE_NET,
                     "it runs Weave Net's router, which does not support this request"));
         }
-        return send(id, request, timeout);
+        return send(new PendingRequest(id, isBudgeted), request, timeout);
     }
 
-    private CompletableFuture<RpcResult> send(PeerId peer, RpcMessage.Request request, Duration timeout) {
+    private CompletableFuture<RpcResult> send(PendingRequest pending, RpcMessage.Request request, Duration timeout) {
         long requestId = requestIds.nextLong();
-        PendingRequest pending = new PendingRequest(peer);
+        PeerId peer = pending.peer;
         pendingRequests.put(requestId, pending);
         channel.unicast(
                 peer.name(),
@@ -270,18 +283,19 @@ public final class PeerRpc implements AutoCloseable {
             pending.acknowledged = true;
             if (message.type() != RpcMessage.Type.ACK) {
                 pendingRequests.remove(message.requestId()); // ignores duplicate responses
-                reader.execute(() -> pending.result.complete(toResult(pending.peer, message)));
+                reader.execute(() -> pending.result.complete(toResult(pending, message)));
             }
         }
 
-        private RpcResult toResult(PeerId peer, RpcMessage message) {
+        private RpcResult toResult(PendingRequest pending, RpcMessage message) {
+            PeerId peer = pending.peer;
             try {
                 if (message.type() == RpcMessage.Type.REFUSAL) {
                     RpcMessage.Refusal refusal = message.content().asLenient(RpcMessage.Refusal.class);
                     return RpcResult.failed(peer, Outcome.REFUSED, refusal.reason());
                 }
                 String text = message.json();
-                return budget.allows(text.length(), now())
+                return !pending.isBudgeted || budget.allows(text.length(), now())
                         ? RpcResult.answered(peer, text)
                         : RpcResult.failed(peer, Outcome.REFUSED, "the responses of all nodes exceed the memory limit");
             } catch (MalformedMessageException e) {

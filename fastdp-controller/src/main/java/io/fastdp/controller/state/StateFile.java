@@ -27,10 +27,21 @@ public final class StateFile {
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
 
     private final Path path;
+    private final boolean isPrivate;
 
     /** Neither the file nor its directory needs to exist yet. */
     public StateFile(Path path) {
+        this(path, false);
+    }
+
+    private StateFile(Path path, boolean isPrivate) {
         this.path = path.toAbsolutePath();
+        this.isPrivate = isPrivate;
+    }
+
+    /** A file that only its owner may read. */
+    public static StateFile ownerOnly(Path path) {
+        return new StateFile(path, true);
     }
 
     public Path path() {
@@ -44,7 +55,8 @@ public final class StateFile {
      */
     public void write(byte[]... parts) throws IOException {
         Files.createDirectories(path.getParent());
-        Path temporary = AtomicFile.prepare(path, ObjectArrays.concat(header(parts), parts));
+        byte[][] all = ObjectArrays.concat(header(parts), parts);
+        Path temporary = isPrivate ? AtomicFile.preparePrivate(path, all) : AtomicFile.prepare(path, all);
         AtomicFile.keepAs(path, sibling(".old"));
         AtomicFile.move(temporary, path);
     }

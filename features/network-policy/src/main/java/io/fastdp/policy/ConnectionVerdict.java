@@ -5,6 +5,7 @@ import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PolicyType;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The verdict of network policies on a connection, with the reason at each end. Both ends must allow it. Immutable.
@@ -64,6 +65,14 @@ public record ConnectionVerdict(Side egress, Side ingress) {
         public Side {
             isolating = List.copyOf(isolating);
             matches = List.copyOf(matches);
+        }
+
+        /** Why this end blocks the connection, for people. */
+        public String refusal() {
+            return deciding()
+                    .map(ClusterMatch::outcome)
+                    .orElseGet(() -> "no rule matches, isolated by "
+                            + isolating.stream().map(NamespacedName::toString).collect(Collectors.joining(", ")));
         }
 
         /** The rule of a cluster policy that accepts or denies the connection. */

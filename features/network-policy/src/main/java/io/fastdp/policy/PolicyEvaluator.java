@@ -49,6 +49,9 @@ public final class PolicyEvaluator {
     /** In the order of evaluation, including hypothetical ones. */
     private final List<ClusterPolicy> clusterPolicies;
 
+    /** The patterns that match the name of a recorded connection's destination. */
+    private final List<DomainName> recordedNames;
+
     /**
      * The inputs besides the cluster's pods, namespaces and policies.
      *
@@ -71,14 +74,16 @@ public final class PolicyEvaluator {
     }
 
     PolicyEvaluator(PolicyObjectCache cluster, Scope scope) {
-        this(cluster, scope, Map.of(), cluster.clusterPolicies());
+        this(cluster, scope, Map.of(), cluster.clusterPolicies(), List.of());
     }
 
     private PolicyEvaluator(
             PolicyObjectCache cluster,
             Scope scope,
             Map<String, List<NetworkPolicy>> assumed,
-            List<ClusterPolicy> clusterPolicies) {
+            List<ClusterPolicy> clusterPolicies,
+            List<DomainName> recordedNames) {
+        this.recordedNames = recordedNames;
         this.clusterPolicies = clusterPolicies;
         this.cluster = cluster;
         this.scope = scope;
@@ -98,7 +103,24 @@ public final class PolicyEvaluator {
                 cluster,
                 new Scope(scope.node(), scope.nodes(), Map.of(), scope.network(), scope.learnt(), scope.isComplete()),
                 assumed,
-                clusterPolicies);
+                clusterPolicies,
+                recordedNames);
+    }
+
+    /**
+     * An evaluator with the same policies for a recorded connection, whose pods may be gone.
+     *
+     * @param domainName the name under which the source had looked up the destination
+     */
+    public PolicyEvaluator among(List<Pod> pods, Optional<String> domainName) {
+        Map<String, List<NetworkPolicy>> theirs = new HashMap<>();
+        pods.forEach(pod -> theirs.computeIfAbsent(pod.name().namespace(), this::policies));
+        return new PolicyEvaluator(
+                cluster.withOnly(pods),
+                scope,
+                theirs,
+                clusterPolicies,
+                domainName.map(DomainName::matching).orElse(List.of()));
     }
 
     /** An evaluator that assumes these additional policies; one with an existing name replaces that policy. */
@@ -119,7 +141,8 @@ public final class PolicyEvaluator {
                 cluster,
                 scope,
                 lists,
-                ofCluster.values().stream().sorted(ClusterPolicy.ORDER).toList());
+                ofCluster.values().stream().sorted(ClusterPolicy.ORDER).toList(),
+                recordedNames);
     }
 
     private Map<NamespacedName, NetworkPolicy> byName(String namespace) {
@@ -308,7 +331,8 @@ public final class PolicyEvaluator {
                 && (allowsPeer(conditions, type, other)
                         || conditions.peers().stream()
                                 .anyMatch(peer -> peer instanceof DomainName name
-                                        && scope.learnt().allows(name, pod, other)));
+                                        && (recordedNames.contains(name)
+                                                || scope.learnt().allows(name, pod, other))));
         boolean mayHavePort = hasPort
                 || (type == PolicyType.EGRESS && conditions.ports().stream().anyMatch(NamedPort.class::isInstance));
         return isMatch || (mayHavePort && rule.deniesUnknownPeers() && isUnknownPeer(other))
@@ -323,7 +347,8 @@ public final class PolicyEvaluator {
                 : Optional.empty();
     }
 
-    private boolean isUnknownPeer(InetAddress address) {
+    /** Whether an address of the pod network belongs to no known pod or node. */
+    public boolean isUnknownPeer(InetAddress address) {
         return cluster.at(address).flatMap(ActivePod::namespace).isEmpty()
                 && scope.network().stream().anyMatch(range -> range.contains(FieldValue.address(address)))
                 && scope.nodes().bridgeAt(address).isEmpty()

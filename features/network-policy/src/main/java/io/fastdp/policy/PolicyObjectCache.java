@@ -375,6 +375,20 @@ final class PolicyObjectCache {
         return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1));
     }
 
+    /** A cache of only these pods, with their namespaces. A namespace that was deleted has only the label of its name. */
+    PolicyObjectCache withOnly(List<Pod> others) {
+        PolicyObjectCache small = new PolicyObjectCache();
+        for (Pod pod : others) {
+            String name = pod.name().namespace();
+            small.put(namespaces
+                    .getOrDefault(name, Optional.empty())
+                    .orElseGet(() -> new Namespace(name, Map.of(Namespace.NAME_LABEL, name))));
+            small.put(pod);
+        }
+        small.collectChanges();
+        return small;
+    }
+
     /** The pod that has an address, as of the last {@link #collectChanges}. */
     Optional<ActivePod> at(InetAddress address) {
         return owner(address)

@@ -42,6 +42,7 @@ public enum AgentTable {
     EBPF("fastdp-ebpf", Scope.DATA_PATH, Protection.AUDIT, INET),
     /** Serves the cache while bridged packets bypass the IP firewall. */
     EBPF_ON_BRIDGE("fastdp-ebpf", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
+    FLOWS("fastdp-flows", Scope.DATA_PATH, Protection.AUDIT, INET, BRIDGE),
     WIREGUARD("fastdp-wireguard", Scope.DATA_PATH, Protection.AUDIT, IP),
     HOST_RULES("fastdp", Scope.FIREWALL, Protection.AUDIT, IP, IP6),
     POLICY("fastdp-policy", Scope.FIREWALL, Protection.AUDIT, INET, BRIDGE);

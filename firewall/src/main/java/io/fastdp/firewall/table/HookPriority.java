@@ -45,6 +45,7 @@ public enum HookPriority {
     /** The usual priority of a bridge's filter. At 0, a chain gets no packets if br_netfilter is loaded. */
     POLICY_UNROUTED(AgentTable.POLICY, Layer.BRIDGE, -200, FORWARD),
     REFLECTED(AgentTable.REFLECTED, Layer.BRIDGE, -200, FORWARD),
+    FLOWS_ON_BRIDGE(AgentTable.FLOWS, Layer.BRIDGE, 190, FORWARD),
     EBPF_ON_BRIDGE(AgentTable.EBPF_ON_BRIDGE, Layer.BRIDGE, 200, FORWARD),
     /** After the rules of other programs, and before br_netfilter, which ends the hook. */
     DIRECT_EXIT(AgentTable.DIRECT_ON_BRIDGE, Layer.BRIDGE, Integer.MAX_VALUE - 1, POSTROUTING),
@@ -65,6 +66,8 @@ public enum HookPriority {
     IPSEC_NAT(AgentTable.IPSEC, Layer.IP, -199, PREROUTING, INPUT, OUTPUT, POSTROUTING),
     /** After the DNAT of other programs (-100). */
     GATEWAY_NAT(AgentTable.GATEWAY, Layer.IP, -90, PREROUTING),
+    /** After DNAT, and before all filters. */
+    FLOWS_TRIED(AgentTable.FLOWS, Layer.IP, -20, FORWARD, OUTPUT),
     HOST_ONLY(AgentTable.HOST_ONLY, Layer.IP, -10, FORWARD),
     /** After DNAT (-100), and before the host's own filter (0). */
     POLICY_EGRESS(AgentTable.POLICY, Layer.IP, -10, FORWARD, OUTPUT),
@@ -75,6 +78,8 @@ public enum HookPriority {
     HOST_NAT(AgentTable.HOST_RULES, Layer.IP, NftChain.SOURCE_NAT, POSTROUTING),
     /** After IPVS, so that the addresses of Services do not count as the node's. */
     POLICY_TO_NODE(AgentTable.POLICY, Layer.IP, 110, INPUT),
+    /** After the filters and IPVS. */
+    FLOWS_PASSED(AgentTable.FLOWS, Layer.IP, 190, INPUT, FORWARD, OUTPUT),
     /** After the host's filter and source NAT, so that the chain sees what the VXLAN socket would get. */
     VXLAN_SENDERS(AgentTable.VXLAN, Layer.IP, 200, INPUT),
     /** After the filters. A packet that a later chain drops never reaches the eBPF programs. */

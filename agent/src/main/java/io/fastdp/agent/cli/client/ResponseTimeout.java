@@ -21,7 +21,7 @@ public record ResponseTimeout(Optional<Duration> limit, Duration noticeDelay, Ru
 
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(1);
     private static final Pattern DURATION =
-            Pattern.compile("(?:(\\d{1,4})h)?(?:(\\d{1,6})m)?(?:(\\d{1,9})(?:s|$))?(?:(\\d{1,9})ms)?");
+            Pattern.compile("(?:(\\d{1,3})d)?(?:(\\d{1,4})h)?(?:(\\d{1,6})m)?(?:(\\d{1,9})(?:s|$))?(?:(\\d{1,9})ms)?");
 
     /** Returns the default timeout, for requests that the agent serves immediately. */
     public static ResponseTimeout standard() {
@@ -39,7 +39,7 @@ public record ResponseTimeout(Optional<Duration> limit, Duration noticeDelay, Ru
     }
 
     /**
-     * Parses {@code --timeout}: {@code 90}, {@code 90s}, {@code 1m30s}, {@code 2h}, {@code 500ms}.
+     * Parses {@code --timeout}: {@code 90}, {@code 90s}, {@code 1m30s}, {@code 2h}, {@code 7d}, {@code 500ms}.
      *
      * @throws UsageException for any other text, and for zero
      */
@@ -54,10 +54,11 @@ public record ResponseTimeout(Optional<Duration> limit, Duration noticeDelay, Ru
         }
         Matcher read = DURATION.matcher(text.get());
         Duration time = read.matches()
-                ? Duration.ofHours(number(read, 1))
-                        .plusMinutes(number(read, 2))
-                        .plusSeconds(number(read, 3))
-                        .plusMillis(number(read, 4))
+                ? Duration.ofDays(number(read, 1))
+                        .plusHours(number(read, 2))
+                        .plusMinutes(number(read, 3))
+                        .plusSeconds(number(read, 4))
+                        .plusMillis(number(read, 5))
                 : Duration.ZERO;
         if (time.isZero()) {
             throw new UsageException(

@@ -16,12 +16,20 @@ import io.fastdp.base.text.Abridged;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.trace.ForwardedPorts;
+import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.report.ClusterHistory;
+import io.fastdp.flows.report.HistoryCheck;
+import io.fastdp.flows.report.NodeExport;
+import io.fastdp.flows.report.PolicySuggestion;
+import io.fastdp.flows.report.RowJudge;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,9 +67,12 @@ public final class PolicyCommand {
                 case "" -> list(arguments);
                 case "explain" -> explain(arguments.subList(1, arguments.size()));
                 case "check" -> check(arguments.subList(1, arguments.size()));
+                case "suggest" -> suggest(arguments.subList(1, arguments.size()));
                 default ->
                     throw new UsageException("there is no 'fastdp policy " + command + "'"
-                            + SpellingSuggestion.of(command, List.of("explain", "check"), "it is used like this") + "\n"
+                            + SpellingSuggestion.of(
+                                    command, List.of("explain", "check", "suggest"), "it is used like this")
+                            + "\n"
                             + Command.POLICY.usage());
             };
         } catch (UsageException e) {
@@ -110,6 +121,11 @@ public final class PolicyCommand {
         Arguments options = Command.POLICY.parse("check", arguments).requireWords(1, 1);
         String name = options.words().get(0);
         String namespace = options.value(Option.NAMESPACE);
+        HistorySource history = new HistorySource(agent.client(), options, standardInput);
+        Instant since = history.since();
+        // On standard input, an export precedes the policies.
+        boolean hasExport = options.option(Option.HISTORY).isPresent();
+        List<NodeExport> exported = hasExport ? history.read(List.of()) : List.of();
         PolicyFile file = PolicyFile.read(name, standardInput, namespace);
         file.warnings().forEach(warning -> console.err().println("fastdp: warning: " + warning));
         List<String> skipped = file.skipped();
@@ -123,6 +139,22 @@ public final class PolicyCommand {
         }
         Map<String, List<String>> form = json(options);
         form.put("policies", List.of(JsonWriter.compact(Map.of("items", file.policies()))));
+        List<NodeExport> nodes = hasExport ? exported : history.readIfAvailable(file.namespaces(), console);
+        if (hasExport || !nodes.isEmpty()) {
+            form.put("skip-ended", List.of("true"));
+        }
+        HttpReply reply = postCheck(name, form);
+        if (nodes.isEmpty() || !reply.isSuccess()) {
+            return printVerdict(reply, options.has(Option.JSON));
+        }
+        HistoryCheck recorded =
+                HistoryCheck.of(ClusterHistory.merge(nodes, since), file.namespaces(), rows -> judge(name, form, rows));
+        return printVerdict(
+                new HttpReply(reply.status(), recorded.joinedWith(reply.body(), options.has(Option.JSON))),
+                options.has(Option.JSON));
+    }
+
+    private HttpReply postCheck(String name, Map<String, List<String>> form) throws IOException {
         if (AgentClient.encoded(form).length() > PolicyQueries.MAX_REQUEST_SIZE) {
             throw tooLarge(name);
         }
@@ -130,7 +162,33 @@ public final class PolicyCommand {
         if (reply.status() == TOO_LARGE) {
             throw tooLarge(name);
         }
-        return printVerdict(reply, options.has(Option.JSON));
+        return reply;
+    }
+
+    private RowJudge.Cuts judge(String name, Map<String, List<String>> policies, NodeHistory rows) throws IOException {
+        Map<String, List<String>> form = new LinkedHashMap<>(policies);
+        form.put("json", List.of("true"));
+        form.put("recorded", List.of(Base64.getUrlEncoder().encodeToString(rows.encode())));
+        HttpReply reply = postCheck(name, form);
+        if (!reply.isSuccess()) {
+            throw new IOException(reply.body().strip());
+        }
+        JsonField answer = JsonField.parse(reply.body().getBytes(StandardCharsets.UTF_8));
+        if (!answer.has("cuts")) {
+            throw new IOException("the running agent's version cannot judge a flow history: restart it");
+        }
+        return answer.asLenient(RowJudge.Cuts.class);
+    }
+
+    private int suggest(List<String> arguments) throws UsageException, IOException {
+        Arguments options = Command.POLICY.parse("suggest", arguments).requireWords(1, 1);
+        HistorySource history = new HistorySource(agent.client(), options, standardInput);
+        Instant since = history.since();
+        console.out()
+                .print(PolicySuggestion.of(
+                        ClusterHistory.merge(history.read(options.words()), since),
+                        options.words().get(0)));
+        return Console.OK;
     }
 
     private static IOException tooLarge(String name) {

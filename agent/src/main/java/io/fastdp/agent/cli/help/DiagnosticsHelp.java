@@ -100,6 +100,12 @@ public final class DiagnosticsHelp {
                             Prints the events that this node's agent has recorded, the oldest first. The command reads
                             them from a file, so it also works if the agent hangs or has crashed.""")
                     .example("fastdp events --since 10m"),
+            describe(Command.FLOWS, "", "show who has connected to whom")
+                    .text("""
+                            Lists the connections of the last seven days, by pair of workloads or containers, port and
+                            outcome. The agents must run with `--flows`. Other nodes answer only in a network with a
+                            password. The last lines say what the answer covers.""")
+                    .example("fastdp flows -n shop --outcome blocked --since 2h"),
             describe(Command.BUNDLE, "[FILE]", "collect the data for a bug report")
                     .text("""
                             Writes this node's diagnostic data to one `tar.gz` file, which you can attach to a bug

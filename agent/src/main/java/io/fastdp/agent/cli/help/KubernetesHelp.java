@@ -18,6 +18,10 @@ public final class KubernetesHelp {
                     .subcommand("check", """
                             Show which connections on this node would be blocked if you applied the policies in a
                             file.""")
+                    .subcommand("suggest", """
+                            Print NetworkPolicy objects that allow a namespace's recorded connections and nothing else.""")
+                    .text(
+                            "If the agents run with `--flows`, `check` also judges the history of all nodes, which `suggest` needs.")
                     .argument(
                             "SOURCE, DESTINATION",
                             "A pod as `NAMESPACE/NAME` or `NAME`, or an IP address. If the source has rules by name, the destination can be a domain name that it has looked up.")
@@ -28,7 +32,8 @@ public final class KubernetesHelp {
                     .exit(1, "A connection is blocked, or would be.")
                     .exit(2, "The answer is unknown, or the command failed.")
                     .example("fastdp policy explain shop/web-0 shop/db-0 5432")
-                    .example("fastdp policy check deny-all.yaml -n shop"),
+                    .example("fastdp policy check deny-all.yaml -n shop")
+                    .example("fastdp policy suggest shop"),
             describe(Command.SETUP_CNI, "", "install the CNI plugin on this host")
                     .text("""
                             Installs fastdp's CNI plugin, through which container runtimes such as containerd attach

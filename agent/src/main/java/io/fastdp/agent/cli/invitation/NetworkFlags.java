@@ -42,6 +42,7 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
             LaunchFlag.ESP_OFFLOAD,
             LaunchFlag.DIRECT_ROUTING,
             LaunchFlag.EBPF,
+            LaunchFlag.FLOWS,
             LaunchFlag.MULTICAST_SNOOPING,
             LaunchFlag.SOURCE_GUARD,
             LaunchFlag.NO_MASQ6,

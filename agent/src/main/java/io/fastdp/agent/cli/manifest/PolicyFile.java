@@ -4,6 +4,7 @@ import io.fastdp.agent.cli.manifest.ManifestParser.Document;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.netlink.IoReason;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.ClusterPolicyReader;
@@ -45,6 +46,15 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
     /** Custom resources have a dot in their group, and some network plugins call theirs NetworkPolicy too. */
     private static final Pattern CUSTOM_VERSION =
             Pattern.compile("(?!network(ing)?\\.k8s\\.io/)[a-z0-9-]+\\.[a-z0-9.-]+/\\w+");
+
+    /** The namespaces that the policies concern; empty for all, if there is a cluster policy. */
+    public List<String> namespaces() {
+        List<String> all = policies.stream()
+                .map(each -> ObjectMeta.of(JsonField.root(each)).namespace())
+                .distinct()
+                .toList();
+        return all.contains("") ? List.of() : all;
+    }
 
     /**
      * Reads a manifest.

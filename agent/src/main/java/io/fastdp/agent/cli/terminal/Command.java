@@ -91,6 +91,16 @@ public enum Command {
                     Option.CAPTURE_NODE),
             unlisted(Option.STOPPED_BRIDGE, Option.STOPPED_DATAPATH)),
     EVENTS("[% 10m]", Option.SINCE, Option.EVENTS_JSON, Option.FOLLOW, Option.DB_PREFIX),
+    FLOWS(
+            "[% NAMESPACE]",
+            Option.FLOWS_NAMESPACE,
+            Option.WORKLOAD,
+            Option.OUTCOME,
+            Option.FLOWS_SINCE,
+            Option.FLOWS_LOCAL,
+            Option.JSON,
+            Option.EXPORT,
+            Option.HISTORY),
     BUNDLE("[%] [%] [% NODE | %] [FILE]", Option.ANONYMOUS, Option.DB_PREFIX, Option.BUNDLE_NODE, Option.ALL_NODES),
     DATAPATH(
             form("list"),
@@ -106,7 +116,8 @@ public enum Command {
     POLICY(
             form("", Option.ALL_PODS, Option.JSON),
             form("explain SOURCE DESTINATION PORT", Option.THROUGH_SERVICE, Option.JSON),
-            form("check FILE [% NAMESPACE]", Option.NAMESPACE, Option.JSON)),
+            form("check FILE [% NAMESPACE]", Option.NAMESPACE, Option.JSON, Option.FLOWS_SINCE, Option.HISTORY),
+            form("suggest NAMESPACE", Option.FLOWS_SINCE, Option.HISTORY)),
     SETUP_CNI("", Option.PLUGIN_DIR, Option.CONF_DIR, Option.CNI_VERSION, Option.CNI_ROOT),
     KUBE_INIT(""),
     KUBE_LAUNCH("[FLAG...]"),

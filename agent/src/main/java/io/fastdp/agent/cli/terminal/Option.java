@@ -81,6 +81,19 @@ public enum Option {
     SINCE("--since TIME", "Print only the events of this recent period, such as `10m` or `2h`."),
     EVENTS_JSON("--json", "Print each event as a JSON object on a line of its own."),
     FOLLOW("-f, --follow", "Keep printing new events until you press Ctrl-C."),
+    FLOWS_NAMESPACE("-n, --namespace NAMESPACE", "Show only connections with an end in this namespace."),
+    WORKLOAD("--workload NAME", "Show only those of this workload, container, node, domain name or address."),
+    OUTCOME("--outcome allowed|blocked", "Show only those with this outcome."),
+    FLOWS_SINCE(SINCE, """
+            Use only the history's rows that had a connection in this recent period, such as `2h` or `3d`. Their counts
+            include earlier connections."""),
+    FLOWS_LOCAL(LOCAL, "Ask only this node."),
+    EXPORT(
+            "--export",
+            "Print each node's history as one encoded line, for `--history`. Only `-n` and `--local` apply."),
+    HISTORY("--history FILE", """
+            Use the lines of `fastdp flows --export` in this file instead of asking the nodes. With `-`, they are read
+            from standard input, up to an empty line."""),
     ANONYMOUS("--anonymous", """
             Replace addresses and names with aliases. The same address or name always gets the same alias within the
             file."""),

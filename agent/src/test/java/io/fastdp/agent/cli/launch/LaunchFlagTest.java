@@ -34,6 +34,7 @@ class LaunchFlagTest {
             esp-offload SWITCH "false"
             expect-npc SWITCH "false"
             fixed-range TEXT ""
+            flows SWITCH "false"
             help SWITCH "false"
             host TEXT ""
             host-root TEXT ""
@@ -138,6 +139,7 @@ class LaunchFlagTest {
                         "IPALLOC_RANGE6 ipalloc-range6",
                         "DIRECT_ROUTING direct-routing",
                         "EBPF ebpf",
+                        "FLOWS flows",
                         "ESP_OFFLOAD esp-offload",
                         "ISOLATE_SUBNETS isolate-subnets",
                         "RESTRICT_API restrict-api",

@@ -11,7 +11,6 @@ import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.model.Protocol;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -62,8 +61,7 @@ public final class ConntrackReader {
     static TrackedFlow flow(TrackedConnection connection) {
         ConnectionTuple original = connection.original();
         ConnectionTuple reply = connection.reply();
-        boolean hasPorts =
-                Arrays.stream(Protocol.values()).anyMatch(protocol -> protocol.number() == original.protocol());
+        boolean hasPorts = Protocol.of(original.protocol()).isPresent();
         return new TrackedFlow(
                 new AttemptedConnection(
                         original.source(), reply.source(), original.protocol(), hasPorts ? reply.sourcePort() : 0),

@@ -2,11 +2,11 @@ package io.fastdp.policy.dns;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.fastdp.base.collect.FairTable;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.policy.model.Protocol;
 import io.fastdp.policy.names.DnsAnswer;
-import io.fastdp.policy.names.FairTable;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;

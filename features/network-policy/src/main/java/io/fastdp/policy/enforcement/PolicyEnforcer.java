@@ -368,6 +368,11 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     PolicyEvaluator evaluator() throws SocketException {
 
         wasQueried = true;
+        if (!isEnforcing()) {
+            // A check of the cluster's first policy needs these too.
+            network.refresh();
+            others.refresh();
+        }
         others.readHostAddresses();
         return state.evaluator();
     }

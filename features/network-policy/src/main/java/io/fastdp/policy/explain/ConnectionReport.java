@@ -8,7 +8,6 @@ import io.fastdp.policy.ConnectionVerdict.Reason;
 import io.fastdp.policy.ConnectionVerdict.Side;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.enforcement.PolicyStatus;
-import io.fastdp.policy.explain.PortArgument.Port;
 import io.fastdp.policy.model.ClusterRule;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;

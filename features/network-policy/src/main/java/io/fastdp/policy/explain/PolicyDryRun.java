@@ -2,12 +2,10 @@ package io.fastdp.policy.explain;
 
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.AttemptedConnection;
-import io.fastdp.policy.ClusterMatch;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.ConnectionVerdict.Side;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.conntrack.TrackedFlow;
-import io.fastdp.policy.explain.PortArgument.Port;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
@@ -28,7 +26,7 @@ import java.util.stream.Collectors;
  * The dry run of {@code fastdp policy check}: finds the existing connections that new or changed network policies would
  * block. Immutable.
  */
-record PolicyDryRun(List<Policy> policies) {
+record PolicyDryRun(List<Policy> policies, boolean skipsEnded) {
     /** The maximum number of connections in the text; the JSON lists all. */
     private static final int SHOWN = 40;
 
@@ -110,7 +108,7 @@ record PolicyDryRun(List<Policy> policies) {
                         each.getValue(),
                         blocked.get().type(),
                         blocked.get().isolating(),
-                        reason(blocked.get()),
+                        blocked.get().refusal(),
                         blocked.get().deciding().map(ClusterRuleReport::of)));
             }
         }
@@ -121,7 +119,12 @@ record PolicyDryRun(List<Policy> policies) {
         return ConnectionEndpoint.shown(Optional.ofNullable(names.get(address)).map(NamespacedName::toString), address);
     }
 
-    private static Optional<Side> blocked(TrackedFlow tracked, PolicyEvaluator now, PolicyEvaluator then) {
+    private Optional<Side> blocked(TrackedFlow tracked, PolicyEvaluator now, PolicyEvaluator then) {
+        if (skipsEnded
+                && (now.isUnknownPeer(tracked.flow().source())
+                        || now.isUnknownPeer(tracked.flow().destination()))) {
+            return Optional.empty();
+        }
         return explain(tracked, now).allowed()
                 ? Optional.of(explain(tracked, then))
                         .filter(after -> !after.allowed())
@@ -209,14 +212,5 @@ record PolicyDryRun(List<Policy> policies) {
     private static String line(BlockedFlow cut) {
         return cut.source() + " to " + cut.destination() + ", " + cut.port().shown()
                 + (cut.connections() == 1 ? "" : ": " + cut.connections() + " connections");
-    }
-
-    private static String reason(Side side) {
-        return side.deciding()
-                .map(ClusterMatch::outcome)
-                .orElseGet(() -> "no rule matches, isolated by "
-                        + side.isolating().stream()
-                                .map(NamespacedName::toString)
-                                .collect(Collectors.joining(", ")));
     }
 }

@@ -71,7 +71,12 @@ public final class PolicyQueries {
      * @param changed each policy replaces an existing one with its name
      */
     public CompletionStage<PolicyReport> change(List<? extends Policy> changed) {
-        PolicyDryRun change = new PolicyDryRun(List.copyOf(changed));
+        return change(changed, /* skipsEnded= */ false);
+    }
+
+    /** The same, optionally without the entries that ended pods have left. Only the flow history knows those pods' labels. */
+    public CompletionStage<PolicyReport> change(List<? extends Policy> changed, boolean skipsEnded) {
+        PolicyDryRun change = new PolicyDryRun(List.copyOf(changed), skipsEnded);
         return ask(change::affectedAddresses)
                 .thenCompose(policies::tracked)
                 .thenCompose(tracked -> cuts(change, List.copyOf(tracked.entrySet()), 0, new ArrayList<>())
@@ -94,7 +99,8 @@ public final class PolicyQueries {
                         : after(SLICE).thenCompose(paused -> cuts(change, tracked, next, found)));
     }
 
-    private <T> CompletionStage<T> ask(Function<PolicyEvaluator, T> query) {
+    /** Runs a short query as soon as the cluster's objects are known. */
+    public <T> CompletionStage<T> ask(Function<PolicyEvaluator, T> query) {
         return ask(query, MAX_POLLS);
     }
 

@@ -1,11 +1,13 @@
 package io.fastdp.policy.explain;
 
+import static io.fastdp.policy.explain.Port.ICMP;
+import static io.fastdp.policy.explain.Port.ICMPV6;
+
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PolicyRule.PortRange;
 import io.fastdp.policy.model.Protocol;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,36 +22,6 @@ import java.util.stream.Collectors;
  */
 record PortArgument(Optional<Protocol> protocol, String port) {
     private static final Pattern NUMBER = Pattern.compile("\\d{1,5}");
-    private static final int ICMP = 1;
-    private static final int ICMPV6 = 58;
-
-    /**
-     * A port of a protocol.
-     *
-     * @param protocol IANA's number
-     * @param port 0 for protocols without ports
-     */
-    record Port(int protocol, int port) {
-        /** The form shown in reports. */
-        String shown() {
-            String text = toString();
-            return port == 0 ? text : "port " + text;
-        }
-
-        /** In the form that {@link PortArgument} reads. */
-        @Override
-        public String toString() {
-            if (protocol == ICMP || protocol == ICMPV6) {
-                return "icmp";
-            }
-            for (Protocol each : Protocol.values()) {
-                if (each.number() == protocol) {
-                    return port + "/" + each.name().toLowerCase(Locale.ROOT);
-                }
-            }
-            return "protocol " + protocol;
-        }
-    }
 
     /** @throws InvalidQueryException the text is not a port */
     static PortArgument parse(String text) {

@@ -6,18 +6,18 @@ import io.fastdp.base.log.LogMessageFormatter;
  * Formats policy reports for a terminal of 80 columns. Longer lines are wrapped and indented, and control characters in
  * names and values are escaped. Confined to one thread.
  */
-final class TextPage {
+public final class TextPage {
     private static final int WIDTH = 80;
     private static final String STEP = "  ";
 
     private final StringBuilder text = new StringBuilder();
 
-    TextPage line(String line) {
+    public TextPage line(String line) {
         return line(0, line);
     }
 
-    /** @param depth indentation of the line */
-    TextPage line(int depth, String line) {
+    /** Adds a line with this depth of indentation. */
+    public TextPage line(int depth, String line) {
         int column = 0;
         for (String word : LogMessageFormatter.singleLine(line).split(" ", -1)) {
             if (column == 0) {

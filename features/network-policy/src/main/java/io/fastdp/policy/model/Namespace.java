@@ -9,7 +9,7 @@ import java.util.Map;
  */
 public record Namespace(String name, Map<String, String> labels) {
     /** The label that the API server gives each namespace. */
-    static final String NAME_LABEL = "kubernetes.io/metadata.name";
+    public static final String NAME_LABEL = "kubernetes.io/metadata.name";
 
     public Namespace {
         labels = Map.copyOf(labels);

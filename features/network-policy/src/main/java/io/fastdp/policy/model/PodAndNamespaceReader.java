@@ -74,7 +74,7 @@ public final class PodAndNamespaceReader {
     }
 
     /** Returns the named ports of containers and sidecars. If a name occurs twice, the first port wins. */
-    private static List<Pod.Port> ports(PodObject.Spec spec) {
+    public static List<Pod.Port> ports(PodObject.Spec spec) {
         Map<PortName, Pod.Port> ports = new LinkedHashMap<>();
         Stream.concat(
                         spec.containers().stream(),

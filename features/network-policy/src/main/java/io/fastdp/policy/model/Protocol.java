@@ -1,6 +1,7 @@
 package io.fastdp.policy.model;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The transport protocols that a NetworkPolicy rule can name. */
 public enum Protocol {
@@ -27,5 +28,10 @@ public enum Protocol {
             }
         }
         return Optional.empty();
+    }
+
+    /** The protocol with this IANA number; empty for those without ports. */
+    public static Optional<Protocol> of(int number) {
+        return Stream.of(values()).filter(each -> each.number == number).findFirst();
     }
 }

@@ -2,11 +2,12 @@ package io.fastdp.policy.names;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
+import io.fastdp.base.collect.FairTable;
+import io.fastdp.base.collect.FairTable.Entry;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.policy.model.DomainName;
 import io.fastdp.policy.model.NamespacedName;
-import io.fastdp.policy.names.FairTable.Entry;
 import io.fastdp.policy.table.SetSpec;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -229,7 +229,8 @@ class PolicyQueriesTest {
     @Test
     void connectionsAreEvaluatedForAShortTimeOnly() {
         cluster.connected("192.0.2.1", "10.32.0.2", 80, 1).connected("192.0.2.2", "10.32.0.2", 80, 1);
-        PolicyDryRun change = new PolicyDryRun(List.of(PolicyReader.read(KnownCluster.policyTree("closed", "{}"))));
+        PolicyDryRun change =
+                new PolicyDryRun(List.of(PolicyReader.read(KnownCluster.policyTree("closed", "{}"))), false);
         List<BlockedFlow> cuts = new ArrayList<>();
 
         int next = cluster.query(known -> change.evaluate(cluster.tracked(), 0, Duration.ZERO, known, cuts))

@@ -18,7 +18,8 @@ public record ObjectMeta(
         List<Owner> ownerReferences)
         implements JsonRecord {
     /** An object in the same namespace to which this one belongs. */
-    public record Owner(String apiVersion, String kind, String uid, boolean controller) implements JsonRecord {}
+    public record Owner(String apiVersion, String kind, String name, String uid, boolean controller)
+            implements JsonRecord {}
 
     /** Reads the metadata of an object of any kind. */
     public static ObjectMeta of(JsonField object) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 @RunsIn(Configuration.VXLAN)
 class FaultInvariantsIT {
     private static final String PLAN =
-            "nodes 2 no-openvswitch direct-routing ebpf; add a 1 cni; add b 2 cni; add c 1 cni; check";
+            "nodes 2 no-openvswitch direct-routing ebpf flows; add a 1 cni; add b 2 cni; add c 1 cni; check";
     private static final String ISOLATED_PLAN =
             "nodes 2 no-openvswitch isolate-subnets; add a 1 cli; add d 1 cli; check";
 
@@ -102,6 +102,9 @@ class FaultInvariantsIT {
                 "udp length 40",
                 "ip protocol udp ip length > 1400",
                 "ip6 nexthdr tcp");
+        pod(run, "a")
+                .run("ip", "rule", "add", "ipproto", "tcp", "dport", "20000-29999", "prohibit")
+                .orFail();
         pod(run, "c").run("ip", "-6", "address", "flush", "eth0").orFail();
         pod(run, "a").run("ip", "link", "set", "eth0", "mtu", "1440").orFail();
         expect(
@@ -114,6 +117,7 @@ class FaultInvariantsIT {
                 Kind.GATEWAY,
                 Kind.MTU,
                 Kind.STALLED_CONNECTION,
+                Kind.FLOW_HISTORY,
                 Kind.LOSS);
         run.perform("remove a; remove c");
     }

@@ -13,11 +13,13 @@ import io.fastdp.netlink.queue.PacketQueue;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.BuildJobNetwork;
 import io.fastdp.tests.lab.policy.LabDnsServer;
+import io.fastdp.tests.lab.policy.ListedFlows;
 import io.fastdp.tests.lab.policy.OutsideServers;
 import io.fastdp.tests.lab.policy.PodSockets;
 import io.fastdp.tests.lab.run.AnyConfiguration;
@@ -28,6 +30,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +101,29 @@ class DomainNamePolicyIT {
                     .isEmpty();
             assertThat(network.kubernetes().node().fastdp("doctor").output())
                     .containsIgnoringWhitespaces("may need a retransmission");
+        }
+    }
+
+    @Thorough
+    @Test
+    void flowHistoryHasTheNamesAndJudgesRulesByThem() throws IOException {
+        try (BuildJobNetwork network = new BuildJobNetwork("FLOWS=1")) {
+            network.start(false);
+            Node node = network.kubernetes().node();
+            for (String name : List.of("1.ok.test", "2.ok.test")) {
+                network.inPod(() ->
+                        PodSockets.connect(resolve(name), OutsideServers.PORT).close());
+            }
+            ListedFlows.awaitNamed(node);
+            network.kubernetes().delete("build-0");
+            Path file = Files.writeString(node.lab().directory("flows").resolve("narrower.yaml"), """
+                    {apiVersion: policy.networking.k8s.io/v1alpha2, kind: ClusterNetworkPolicy, metadata: {name: build},
+                     spec: {tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [
+                       {action: Accept, to: [{domainNames: [2.ok.test]}]}, {action: Deny, to: [{networks: [0.0.0.0/0]}]}]}}""");
+
+            assertThat(node.fastdp("policy", "check", file.toString()).output())
+                    .contains("shop/build-0 to 1.ok.test (" + KNOWN + "), port 443/tcp: 1 connection")
+                    .doesNotContain("2.ok.test");
         }
     }
 

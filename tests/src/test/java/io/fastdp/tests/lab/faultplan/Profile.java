@@ -45,7 +45,13 @@ public record Profile(
     /** The main configuration, in which the plans also try the features that work with a password. */
     public static final Profile MAIN = new Profile(
             List.of(3),
-            Set.of(Feature.PASSWORD, Feature.RESTRICT_API, Feature.ISOLATE_SUBNETS, Feature.ESP_OFFLOAD, Feature.EBPF),
+            Set.of(
+                    Feature.PASSWORD,
+                    Feature.RESTRICT_API,
+                    Feature.ISOLATE_SUBNETS,
+                    Feature.ESP_OFFLOAD,
+                    Feature.EBPF,
+                    Feature.FLOWS),
             List.of(Feature.MULTICAST_SNOOPING),
             List.of(Feature.MULTICAST_SNOOPING, Feature.NO_SOURCE_GUARD, Feature.NO_OPENVSWITCH, Feature.NO_FASTDP),
             true,
@@ -56,7 +62,12 @@ public record Profile(
             MAIN.sizes(),
             Sets.union(MAIN.always(), Set.of(Feature.NO_OPENVSWITCH)),
             MAIN.optional(),
-            List.of(Feature.EBPF, Feature.MULTICAST_SNOOPING, Feature.NO_SOURCE_GUARD, Feature.NO_FASTDP),
+            List.of(
+                    Feature.EBPF,
+                    Feature.FLOWS,
+                    Feature.MULTICAST_SNOOPING,
+                    Feature.NO_SOURCE_GUARD,
+                    Feature.NO_FASTDP),
             true,
             List.of("weave", "vethwe-bridge", "vethwe-x"));
 

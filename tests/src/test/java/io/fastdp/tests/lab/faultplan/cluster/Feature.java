@@ -5,6 +5,7 @@ public enum Feature {
     DIRECT_ROUTING("--direct-routing"),
     EBPF("--ebpf"),
     ESP_OFFLOAD("--esp-offload"),
+    FLOWS("--flows"),
     MULTICAST_SNOOPING("--multicast-snooping"),
     NO_SOURCE_GUARD("--source-guard=false"),
     NO_FASTDP("--no-fastdp"),
@@ -24,7 +25,7 @@ public enum Feature {
     }
 
     boolean isInPreviousRelease() {
-        return this != EBPF && this != ESP_OFFLOAD && this != NO_SOURCE_GUARD && this != RESTRICT_API;
+        return this != EBPF && this != FLOWS && this != ESP_OFFLOAD && this != NO_SOURCE_GUARD && this != RESTRICT_API;
     }
 
     /** Whether toggling the flag replaces the node's data path, which pauses its traffic. */

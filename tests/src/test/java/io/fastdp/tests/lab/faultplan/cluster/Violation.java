@@ -16,6 +16,7 @@ public record Violation(Kind kind, String detail) {
         CLEARTEXT,
         NAME,
         GUEST,
+        FLOW_HISTORY,
         ATTACH_REFUSED,
         LEAKED_ADDRESS,
         UNRECORDED_ADDRESS,

@@ -36,6 +36,7 @@ public final class Checker {
         await(new KernelEntries(cluster));
         await(new QuietDoctor(cluster));
         await(new QuietDrops(cluster));
+        await(new RecordedFlows(cluster));
         await(new ValidInvitation(cluster));
         await(new FullMesh(cluster));
         await(found -> cluster.traffic().connectAll());

@@ -1,0 +1,80 @@
+package io.fastdp.agent.cli.diagnostics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fastdp.agent.cli.client.AgentClient;
+import io.fastdp.agent.cli.client.PeerRpcClient;
+import io.fastdp.agent.cli.client.ResponseTimeout;
+import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
+import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.flows.report.NodeExport;
+import io.fastdp.netlink.IoReason;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Gets the flow history for a command, from the nodes or from an export, as its options say. Blocks. */
+record HistorySource(AgentClient agent, Arguments options, InputStream standardInput) {
+    /** Returns the rows that involve any of the namespaces, or all rows. An export may have more. */
+    List<NodeExport> read(List<String> namespaces) throws IOException {
+        Optional<String> file = options.option(Option.HISTORY);
+        if (file.isEmpty()) {
+            return NodeExport.fetch(
+                    new PeerRpcClient(agent),
+                    options.has(Option.FLOWS_LOCAL)
+                            ? List.of(report().router().name().toString())
+                            : RpcClient.ALL,
+                    namespaces);
+        }
+        try {
+            if (file.get().equals("-")) {
+                return NodeExport.read(standardInput);
+            }
+            try (InputStream in = new BufferedInputStream(Files.newInputStream(Path.of(file.get())))) {
+                return NodeExport.read(in);
+            }
+        } catch (IOException e) {
+            throw new IOException("cannot read " + Option.HISTORY + " " + file.get() + ": " + IoReason.of(e), e);
+        }
+    }
+
+    /** Like {@link #read}, but returns nothing if this node records no flows, or if the caller may not read them. */
+    List<NodeExport> readIfAvailable(List<String> namespaces, Console console) {
+        boolean isOn = false;
+        try {
+            isOn = report().flowHistory().isPresent();
+            List<NodeExport> nodes = isOn ? read(namespaces) : List.of();
+            if (isOn && nodes.stream().allMatch(each -> each.data().isEmpty())) {
+                throw new IOException("no node has answered");
+            }
+            return nodes;
+        } catch (IOException | JsonFieldException e) {
+            if (isOn) {
+                console.err().println("fastdp: the flow history was not used: " + e.getMessage());
+            }
+            return List.of();
+        }
+    }
+
+    Instant since() throws UsageException {
+        return ResponseTimeout.parseDuration(Option.FLOWS_SINCE, options.option(Option.FLOWS_SINCE))
+                .map(Instant.now()::minus)
+                .orElse(Instant.EPOCH);
+    }
+
+    private AgentReport report() throws IOException {
+        return JsonField.parse(agent.get("/report?tables=false").body().getBytes(UTF_8))
+                .asLenient(AgentReport.class);
+    }
+}

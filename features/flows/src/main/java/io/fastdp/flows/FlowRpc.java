@@ -1,0 +1,103 @@
+package io.fastdp.flows;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.diagnostics.rpc.RpcResult;
+import io.fastdp.flows.history.FlowRow;
+import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.naming.LocalLeases;
+import io.fastdp.mesh.peer.PeerName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Serves a node's history to commands, in parts that fit into a response. Thread-safe. */
+public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> {
+    public static final RpcKind<Request, Part> KIND =
+            RpcKind.of("flows", RpcKind.Access.WITH_PASSWORD, Request.class, Part.class);
+
+    /** The refusal of an agent without the flag. */
+    public static final String OFF = "it records no flows: start its agent with --flows (FLOWS=1)";
+
+    private static final int PART_BYTES = 180_000;
+    private static final int MAX_COPIES = 8;
+    private static final Duration LEASES_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Supplier<NodeHistory> history;
+    private final boolean hasPassword;
+    private final Cache<String, byte[]> copies = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(MAX_COPIES)
+            .build();
+
+    /**
+     * Without an id, has the node make a copy of the rows that involve any of the namespaces, or of all rows. With the id of a
+     * copy, asks for its part at an offset.
+     */
+    public record Request(List<String> namespaces, String id, int offset) implements JsonRecord {}
+
+    /** The answer to the first request has no data, because all nodes get that request at once. The data is in Base64. */
+    public record Part(String id, int size, boolean hasPassword, String data) implements JsonRecord {}
+
+    public FlowRpc(Supplier<NodeHistory> history, boolean hasPassword) {
+        this.history = history;
+        this.hasPassword = hasPassword;
+    }
+
+    @Override
+    public Part handle(PeerName requester, Request request) throws IOException {
+        if (request.id().isEmpty()) {
+            return prepare(Set.copyOf(request.namespaces()));
+        }
+        byte[] copy = copies.getIfPresent(request.id());
+        if (copy == null || request.offset() >= copy.length) {
+            throw new IOException("its agent has restarted, or serves too many commands at once; try again");
+        }
+        int end = Math.min(copy.length, request.offset() + PART_BYTES);
+        if (end == copy.length) {
+            copies.invalidate(request.id());
+        }
+        return new Part(
+                request.id(),
+                copy.length,
+                hasPassword,
+                Base64.getEncoder().encodeToString(Arrays.copyOfRange(copy, request.offset(), end)));
+    }
+
+    private Part prepare(Set<String> namespaces) {
+        NodeHistory all = history.get();
+        List<FlowRow> rows = all.rows().stream()
+                .filter(row -> namespaces.isEmpty() || row.flow().hasEnd(end -> namespaces.contains(end.namespace())))
+                .toList();
+        byte[] copy = new NodeHistory(all.header(), all.workloads(), rows).encode();
+        String id = UUID.randomUUID().toString();
+        copies.put(id, copy);
+        return new Part(id, copy.length, hasPassword, "");
+    }
+
+    static CompletableFuture<Optional<LocalLeases.Changes>> askForLeases(
+            PeerRpc rpc, PeerName node, LocalLeases.Request request) {
+        return rpc.requestSingle(node, LocalLeases.KIND.name(), LocalLeases.KIND.arguments(request), LEASES_TIMEOUT)
+                .thenApply(result -> {
+                    try {
+                        return result.outcome() == RpcResult.Outcome.REFUSED
+                                ? Optional.empty()
+                                : Optional.of(result.answerOrThrow(LocalLeases.KIND));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+    }
+}

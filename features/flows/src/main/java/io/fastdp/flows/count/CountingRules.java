@@ -1,0 +1,230 @@
+package io.fastdp.flows.count;
+
+import static io.fastdp.netlink.nft.FieldValue.u8;
+import static io.fastdp.netlink.nft.PacketField.DESTINATION_PORT;
+import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
+import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Lists;
+import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.firewall.table.HookPriority;
+import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.conntrack.TrackedConnection;
+import io.fastdp.netlink.nft.FieldType;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.PacketField;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.model.Protocol;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The rules of the tables {@code fastdp-flows}, which count the first packet of each connection and drop nothing. A key
+ * consists of source, destination, protocol and port. Pure.
+ *
+ * <pre>
+ * chain forward-tried   a connection's first packet → goto tried; this chain precedes the filters
+ * chain forward-passed  the same → goto passed; this chain follows the filters
+ * chain input           the same → goto both, because every tunnel packet would pay for a second chain
+ * chain tried           multicast, or TCP other than SYN → accept; goto tried-ZONE
+ * chain tried-ZONE      a new key → jump admit-ZONE; count it in the set tried-ZONE; if that is full, count a miss
+ * chain admit-ZONE      the source is within its quota and its rate → return; count a miss and accept
+ * chain passed-ZONE     a key that was not admitted → accept; count it in the set passed-ZONE
+ * </pre>
+ *
+ * <p>Only negated lookups are used, because a successful lookup would increment the element's counter.
+ *
+ * @param overQuota the sources that may add no further keys
+ */
+record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> overQuota) {
+    /** An element that expires and returns between two reads may be undercounted, so this is no usual period of a job. */
+    static final Duration TIMEOUT = Duration.ofMinutes(11);
+
+    static final String MISSED = "missed";
+    private static final String TRIED = "tried";
+    private static final String PASSED = "passed";
+    private static final String BOTH = "both";
+    private static final int NEW_KEYS_PER_SECOND = 10;
+    private static final int SYN = 2;
+    private static final int ACK = 16;
+
+    /** Outside clients have sets of their own, so that they cannot crowd out the containers. */
+    enum Zone {
+        INNER4(IpVersion.IPV4, true),
+        INNER6(IpVersion.IPV6, true),
+        OUTER4(IpVersion.IPV4, false),
+        OUTER6(IpVersion.IPV6, false);
+
+        final IpVersion version;
+        private final boolean isInner;
+
+        Zone(IpVersion version, boolean isInner) {
+            this.version = version;
+            this.isInner = isInner;
+        }
+
+        int size() {
+            return isInner ? 16_384 : 4096;
+        }
+
+        /** The number of keys from which on a source is over its quota. */
+        int quota() {
+            return size() / 4;
+        }
+
+        NftSet tried() {
+            return keys(TRIED);
+        }
+
+        NftSet passed() {
+            return keys(PASSED);
+        }
+
+        private NftSet keys(String stage) {
+            FieldType address = FieldType.address(version);
+            return NftSet.of(named(stage), address, address, FieldType.PROTOCOL, FieldType.PORT);
+        }
+
+        private String named(String prefix) {
+            return prefix + "-" + Ascii.toLowerCase(name());
+        }
+    }
+
+    /** The table of the family {@code inet}. IPVS forwards through the output hook, whose chains other hosts are spared. */
+    TableContent tracked(boolean hasIpvs) {
+        TableContent table = counting(List.of(Zone.values()), NftFamily.INET);
+        for (String stage : List.of(TRIED, PASSED)) {
+            List<NftRule> rules = exclusions();
+            for (Zone zone : Zone.values()) {
+                NftRule.Builder rule = of(zone, NftFamily.INET);
+                rules.add((zone.isInner ? rule.incomingIs(bridge) : rule.outgoingIs(bridge)).goTo(zone.named(stage)));
+                // The output hook has no incoming device.
+                networks.stream()
+                        .filter(each -> hasIpvs && zone.isInner && IpVersion.of(each.address()) == zone.version)
+                        .forEach(each -> rules.add(
+                                of(zone, NftFamily.INET).sourceIn(each).goTo(zone.named(stage))));
+            }
+            HookPriority priority = stage.equals(TRIED) ? HookPriority.FLOWS_TRIED : HookPriority.FLOWS_PASSED;
+            table.chain(NftChain.of(stage), rules)
+                    .chain(
+                            priority.chain(NftHook.FORWARD, "forward-" + stage),
+                            List.of(firstPacket().goTo(stage)));
+            if (hasIpvs) {
+                table.chain(
+                        priority.chain(NftHook.OUTPUT, "output-" + stage),
+                        List.of(firstPacket().sourceIsNotLocal().goTo(stage)));
+            }
+        }
+        return table.chain(
+                HookPriority.FLOWS_PASSED.chain(NftHook.INPUT),
+                List.of(firstPacket().incomingIs(bridge).goTo(BOTH)));
+    }
+
+    /** The table of the family {@code bridge}, for packets that bypass conntrack. Only TCP marks its first packet itself. */
+    TableContent untracked(Set<IpVersion> versions) {
+        List<Zone> zones = List.of(Zone.INNER4, Zone.INNER6);
+        TableContent table = counting(zones, NftFamily.BRIDGE);
+        for (String stage : List.of(TRIED, PASSED)) {
+            table.chain(
+                    NftChain.of(stage),
+                    zones.stream()
+                            .filter(zone -> versions.contains(zone.version))
+                            .map(zone -> of(zone, NftFamily.BRIDGE).goTo(zone.named(stage)))
+                            .toList());
+        }
+        NftRule opens = tcp().masked(TCP_FLAGS, u8(SYN | ACK), u8(SYN))
+                .incomingWithPrefix(DeviceNames.PORT_PREFIX)
+                .goTo(BOTH);
+        return table.chain(HookPriority.FLOWS_ON_BRIDGE.chain(NftHook.FORWARD), List.of(opens));
+    }
+
+    /** Conntrack also picks up TCP connections in mid-stream, in either direction. */
+    private static List<NftRule> exclusions() {
+        return Lists.newArrayList(
+                NftRule.builder()
+                        .isBetween(PacketField.PACKET_TYPE, u8(1), u8(2))
+                        .accept(),
+                tcp().isNot(TCP_FLAGS.and(u8(SYN | ACK)), u8(SYN)).accept());
+    }
+
+    private TableContent counting(List<Zone> zones, NftFamily family) {
+        TableContent table = new TableContent()
+                .counter(MISSED)
+                .chain(
+                        NftChain.of(BOTH),
+                        List.of(NftRule.builder().jump(TRIED), NftRule.builder().goTo(PASSED)));
+        for (Zone zone : zones) {
+            // A key that found no room in the second set would look blocked.
+            table.set(zone.tried(), (to, set) -> to.addExpiringSet(set, TIMEOUT, zone.size()))
+                    .set(zone.passed(), (to, set) -> to.addExpiringSet(set, TIMEOUT, 2 * zone.size()));
+            addAdmission(zone, family, table);
+            for (String stage : List.of(TRIED, PASSED)) {
+                String withPort = zone.named(stage) + "-port";
+                List<NftRule> rules = new ArrayList<>();
+                Stream.of(Protocol.values())
+                        .forEach(each -> rules.add(NftRule.builder()
+                                .is(PROTOCOL, u8(each.number()))
+                                .goTo(withPort)));
+                rules.addAll(count(stage, zone, family, DESTINATION_PORT.and(FieldValue.be16(0))));
+                table.chain(NftChain.of(withPort), count(stage, zone, family, DESTINATION_PORT))
+                        .chain(NftChain.of(zone.named(stage)), rules);
+            }
+        }
+        return table;
+    }
+
+    private void addAdmission(Zone zone, NftFamily family, TableContent table) {
+        NftSet rates = NftSet.of(zone.named("rates"), FieldType.address(zone.version));
+        NftSet refused = NftSet.of(zone.named("over-quota"), FieldType.address(zone.version));
+        PacketField source = PacketField.source(zone.version);
+        NftRule admits = of(zone, family)
+                .isNotIn(refused.name(), source)
+                .limitEach(rates.name(), source, NEW_KEYS_PER_SECOND, zone.quota() / 2)
+                .goBack();
+        table.set(rates, (to, set) -> to.addExpiringSet(set, TIMEOUT, zone.size()))
+                .fill(
+                        refused,
+                        () -> overQuota.stream()
+                                .filter(each -> IpVersion.of(each) == zone.version)
+                                .map(each -> NftElement.of(FieldValue.address(each))))
+                .chain(
+                        NftChain.of(zone.named("admit")),
+                        List.of(admits, NftRule.builder().count(MISSED).accept()));
+    }
+
+    private static List<NftRule> count(String stage, Zone zone, NftFamily family, PacketField port) {
+        PacketField[] key = {PacketField.source(zone.version), PacketField.destination(zone.version), PROTOCOL, port};
+        NftRule.Builder isNew = of(zone, family).isNotIn(zone.tried().name(), key);
+        return List.of(
+                stage.equals(TRIED) ? isNew.jump(zone.named("admit")) : isNew.accept(),
+                of(zone, family).renewAndCount(zone.named(stage), key).goBack(),
+                NftRule.builder().count(MISSED).accept());
+    }
+
+    /** {@code ct state new} would also match every further datagram until a reply comes. */
+    private static NftRule.Builder firstPacket() {
+        return NftRule.builder().hasNoBit(PacketField.CONNECTION_STATUS, FieldValue.u32(TrackedConnection.CONFIRMED));
+    }
+
+    private static NftRule.Builder tcp() {
+        return NftRule.builder().is(PROTOCOL, u8(Protocol.TCP.number()));
+    }
+
+    private static NftRule.Builder of(Zone zone, NftFamily family) {
+        return family == NftFamily.BRIDGE
+                ? NftRule.builder().is(PacketField.ETHER_TYPE, FieldValue.be16(zone.version.etherType()))
+                : NftRule.builder().is(PacketField.IP_VERSION, PacketField.valueOf(zone.version));
+    }
+}

@@ -1,0 +1,21 @@
+package io.fastdp.flows.count;
+
+import io.fastdp.base.json.JsonRecord;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+
+/** A period in milliseconds of the monotonic clock, which a restart of the agent does not reset. Both ends are included. */
+public record Interval(long start, long end) implements JsonRecord {
+    public static long now() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** The time of day of a monotonic time. */
+    public static Instant toInstant(long time) {
+        return Instant.now().minusMillis(now() - time);
+    }
+
+    public boolean overlaps(Interval other) {
+        return start <= other.end && other.start <= end;
+    }
+}

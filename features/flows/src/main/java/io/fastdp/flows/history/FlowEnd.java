@@ -1,0 +1,134 @@
+package io.fastdp.flows.history;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
+import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.policy.model.Protocol;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One end of recorded connections. Its texts are safe to print, also if a peer has sent them. Immutable.
+ *
+ * @param namespace blank except for a workload
+ * @param name of the workload, container or node; for an outside address, its domain name if the agent has learnt one
+ * @param address absent for a workload and a container
+ * @param labels those of the workload's pods, without the ones that controllers generate
+ * @param ports their named ports
+ */
+public record FlowEnd(
+        @JsonMember(code = true, ifUnknown = "UNKNOWN") Kind kind,
+        String namespace,
+        String name,
+        Optional<InetAddress> address,
+        Map<String, String> labels,
+        List<NamedPort> ports)
+        implements JsonRecord {
+    /** The limit of {@link #size}. */
+    public static final int MAX_SIZE = 3000;
+
+    private static final int JSON_OVERHEAD = 6;
+    private static final int PORT_SIZE = 60;
+    private static final Interner<FlowEnd> SHARED = Interners.newWeakInterner();
+
+    public enum Kind {
+        WORKLOAD,
+        CONTAINER,
+        NODE,
+        OUTSIDE,
+        UNKNOWN
+    }
+
+    public record NamedPort(Protocol protocol, String name, int number) implements JsonRecord {}
+
+    public FlowEnd {
+        namespace = clean(namespace);
+        name = clean(name);
+        Map<String, String> sorted = new TreeMap<>();
+        labels.forEach((key, value) -> sorted.put(clean(key), clean(value)));
+        labels = ImmutableSortedMap.copyOf(sorted);
+        ports = List.copyOf(ports);
+    }
+
+    private static String clean(String text) {
+        return LogMessageFormatter.singleLine(text).intern();
+    }
+
+    public static FlowEnd workload(String namespace, String name, Map<String, String> labels, List<NamedPort> ports) {
+        return new FlowEnd(Kind.WORKLOAD, namespace, name, Optional.empty(), labels, ports).shared();
+    }
+
+    public static FlowEnd container(String name) {
+        return new FlowEnd(Kind.CONTAINER, "", name, Optional.empty(), Map.of(), List.of()).shared();
+    }
+
+    public static FlowEnd at(Kind kind, String name, InetAddress address) {
+        return new FlowEnd(kind, "", name, Optional.of(address), Map.of(), List.of()).shared();
+    }
+
+    /** The one instance that all rows with this end use. */
+    public FlowEnd shared() {
+        return SHARED.intern(this);
+    }
+
+    public boolean isWorkload() {
+        return kind == Kind.WORKLOAD;
+    }
+
+    /** Whether the text is its name, with or without the namespace, or its address. */
+    public boolean isNamed(String text) {
+        return name.equals(text)
+                || toString().equals(text)
+                || address.map(InetAddresses::toAddrString).equals(Optional.of(text));
+    }
+
+    /** About the length of its variable parts in JSON. */
+    public int size() {
+        int size = namespace.length() + name.length() + ports.size() * PORT_SIZE;
+        for (Map.Entry<String, String> each : labels.entrySet()) {
+            size += each.getKey().length() + each.getValue().length() + JSON_OVERHEAD;
+        }
+        return size;
+    }
+
+    /** Unlike the generated method, this allocates nothing. Every row needs it. */
+    @Override
+    public int hashCode() {
+        return (namespace.hashCode() * 31 + name.hashCode()) * 31
+                + address.hashCode()
+                + ImmutableList.copyOf(labels.values()).hashCode();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other
+                || (other instanceof FlowEnd that
+                        && kind == that.kind
+                        && name.equals(that.name)
+                        && namespace.equals(that.namespace)
+                        && address.equals(that.address)
+                        && labels.equals(that.labels)
+                        && ports.equals(that.ports));
+    }
+
+    @Override
+    public String toString() {
+        String at = address.map(InetAddresses::toAddrString).orElse("");
+        return switch (kind) {
+            case WORKLOAD -> namespace + "/" + name;
+            case CONTAINER -> name;
+            case NODE -> "node " + name + " (" + at + ")";
+            case OUTSIDE -> name.isEmpty() ? at : name + " (" + at + ")";
+            case UNKNOWN -> "unknown (" + at + ")";
+        };
+    }
+}

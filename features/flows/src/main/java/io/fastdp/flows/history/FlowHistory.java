@@ -1,0 +1,87 @@
+package io.fastdp.flows.history;
+
+import com.google.common.collect.Comparators;
+import io.fastdp.base.collect.FairTable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The rows of one node. When it is full, the source with the most rows loses its oldest. Not thread-safe. */
+public final class FlowHistory {
+    public static final int MAX_ROWS = 20_000;
+
+    /** How long a row stays after its last connection. */
+    public static final Duration RETENTION = Duration.ofDays(7);
+
+    /** A row whose ends are larger counts as several. */
+    private static final int ROW_SIZE = 2000;
+
+    private final FairTable<String, Key, Tally> rows = new FairTable<>(MAX_ROWS);
+    private final Map<String, Tally> gaps = new TreeMap<>();
+    private Instant from;
+
+    private record Key(Flow flow, boolean isBlocked, FlowRow.SeenBy seenBy) {}
+
+    public FlowHistory(Instant from) {
+        this.from = from;
+    }
+
+    public void restore(NodeHistory saved) {
+        from = saved.header().from();
+        gaps.putAll(saved.header().gaps());
+        saved.rows().forEach(this::add);
+    }
+
+    /** Adds connections to their row. A count of 0 only keeps an existing row from expiring. */
+    public void add(FlowRow row) {
+        FlowEnd source = row.flow().source();
+        // Addresses are free to choose, so all outside clients share one part, and so do all unknown ones.
+        String owner = (source.address().isPresent() ? source.kind().name() : source.toString()).intern();
+        Key key = new Key(row.flow(), row.isBlocked(), row.seenBy());
+        Tally sum = rows.remove(owner, key).map(row.tally()::plus).orElse(row.tally());
+        if (sum.count() > 0) {
+            int weight = 1 + (source.size() + row.flow().destination().size()) / ROW_SIZE;
+            rows.put(new FairTable.Entry<>(owner, key, sum, weight))
+                    .forEach(lost -> add(
+                            Gap.EVICTED,
+                            new Tally(1, lost.value().first(), lost.value().last())));
+        }
+    }
+
+    public void add(Gap gap, Tally tally) {
+        gaps.merge(gap.code(), tally, Tally::plus);
+    }
+
+    public void expire(Instant now) {
+        Instant oldest = now.minus(RETENTION);
+        from = Comparators.min(now, Comparators.max(from, oldest));
+        gaps.values().removeIf(each -> each.lastTime().isBefore(oldest));
+        rows.entries().stream()
+                .filter(each -> each.value().last() < oldest.getEpochSecond())
+                .forEach(each -> rows.remove(each.owner(), each.key()));
+    }
+
+    /** How many of {@link #MAX_ROWS} are taken. */
+    public int size() {
+        return rows.weight();
+    }
+
+    public Instant from() {
+        return from;
+    }
+
+    /** Returns a mutable copy. */
+    public Map<String, Tally> gaps() {
+        return new TreeMap<>(gaps);
+    }
+
+    /** Lists each source's oldest row first. */
+    public List<FlowRow> rows() {
+        return rows.entries().stream()
+                .map(each -> new FlowRow(
+                        each.key().flow(), each.key().isBlocked(), each.key().seenBy(), each.value()))
+                .toList();
+    }
+}

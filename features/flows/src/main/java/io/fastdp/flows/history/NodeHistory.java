@@ -1,0 +1,162 @@
+package io.fastdp.flows.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.io.ByteStreams;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.explain.Port;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+
+/**
+ * A copy of one node's history, with its binary format (docs/develop/protocol.md). Immutable.
+ *
+ * @param workloads all that the node knows, including those without rows, which a suggested selector must not match
+ */
+public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> rows) {
+    private static final int VERSION = 1;
+    private static final ImmutableList<FlowRow.SeenBy> SEEN_BY = ImmutableList.copyOf(FlowRow.SeenBy.values());
+    private static final int MAX_ENDS = 65_535;
+    private static final int MAX_INFLATED_BYTES = 48 << 20;
+
+    /**
+     * What the rows cover.
+     *
+     * @param networks the containers' address ranges
+     * @param gaps by the code of a {@link Gap}
+     */
+    public record Header(Instant from, Instant until, List<IpPrefix> networks, Map<String, Tally> gaps)
+            implements JsonRecord {}
+
+    /** Writes what follows the history in a file. */
+    public interface Trailer {
+        void write(DataOutput out) throws IOException;
+    }
+
+    public byte[] encode() {
+        return encode(out -> {});
+    }
+
+    public byte[] encode(Trailer trailer) {
+        Map<FlowEnd, Integer> ends = new LinkedHashMap<>();
+        Stream.concat(
+                        workloads.stream(),
+                        rows.stream()
+                                .flatMap(row -> Stream.of(
+                                        row.flow().source(), row.flow().destination())))
+                .forEach(end -> ends.putIfAbsent(end, ends.size()));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (var out = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes)))) {
+            out.writeByte(VERSION);
+            writeJson(header, out);
+            out.writeInt(ends.size());
+            for (FlowEnd end : ends.keySet()) {
+                writeJson(end, out);
+            }
+            out.writeInt(rows.size());
+            for (FlowRow row : rows) {
+                write(row, ends, out);
+            }
+            trailer.write(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void write(FlowRow row, Map<FlowEnd, Integer> ends, DataOutput out) throws IOException {
+        out.writeShort(Objects.requireNonNull(ends.get(row.flow().source())));
+        out.writeShort(Objects.requireNonNull(ends.get(row.flow().destination())));
+        out.writeByte(row.flow().port().protocol());
+        out.writeShort(row.flow().port().port());
+        out.writeBoolean(row.isBlocked());
+        out.writeByte(SEEN_BY.indexOf(row.seenBy()));
+        out.writeLong(row.tally().count());
+        out.writeInt((int) row.tally().first());
+        out.writeInt((int) row.tally().last());
+    }
+
+    /** Opens encoded bytes for {@link #read}, after which the trailer follows. */
+    public static DataInputStream open(byte[] encoded) {
+        return new DataInputStream(new BufferedInputStream(
+                ByteStreams.limit(new InflaterInputStream(new ByteArrayInputStream(encoded)), MAX_INFLATED_BYTES)));
+    }
+
+    public static NodeHistory decode(byte[] encoded) throws IOException {
+        return decode(encoded, MAX_INFLATED_BYTES);
+    }
+
+    public static NodeHistory decode(byte[] encoded, int maxInflatedBytes) throws IOException {
+        try (var in = new DataInputStream(ByteStreams.limit(open(encoded), maxInflatedBytes))) {
+            return read(in);
+        }
+    }
+
+    public static NodeHistory read(DataInput in) throws IOException {
+        try {
+            int version = in.readUnsignedByte();
+            if (version != VERSION) {
+                throw new IOException("its format " + version + " is that of a later release");
+            }
+            Header header = readJson(in, Header.class);
+            List<FlowEnd> ends = new ArrayList<>();
+            for (int left = Objects.checkIndex(in.readInt(), MAX_ENDS + 1); left > 0; left--) {
+                ends.add(readJson(in, FlowEnd.class).shared());
+            }
+            List<FlowRow> rows = new ArrayList<>();
+            for (int left = Objects.checkIndex(in.readInt(), FlowHistory.MAX_ROWS + 1); left > 0; left--) {
+                Flow flow = new Flow(
+                        ends.get(in.readUnsignedShort()),
+                        ends.get(in.readUnsignedShort()),
+                        new Port(in.readUnsignedByte(), in.readUnsignedShort()));
+                rows.add(new FlowRow(
+                        flow,
+                        in.readBoolean(),
+                        SEEN_BY.get(in.readUnsignedByte()),
+                        new Tally(
+                                Math.max(0, in.readLong()),
+                                Integer.toUnsignedLong(in.readInt()),
+                                Integer.toUnsignedLong(in.readInt()))));
+            }
+            return new NodeHistory(
+                    header, ends.stream().filter(FlowEnd::isWorkload).toList(), rows);
+        } catch (EOFException | IndexOutOfBoundsException e) {
+            throw new IOException("it is truncated or too large, or a number in it is out of range", e);
+        }
+    }
+
+    public static void writeJson(JsonRecord value, DataOutput out) throws IOException {
+        out.writeUTF(JsonWriter.compact(value));
+    }
+
+    public static <T> T readJson(DataInput in, Class<T> type) throws IOException {
+        try {
+            return JsonField.parse(in.readUTF().getBytes(UTF_8)).as(type);
+        } catch (JsonFieldException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.fastdp.flows.report;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.flows.history.Flow;
+import io.fastdp.flows.history.FlowEnd;
+import io.fastdp.flows.history.FlowRow;
+import io.fastdp.flows.history.FlowRow.SeenBy;
+import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.history.Tally;
+import io.fastdp.netlink.route.IpPrefix;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The histories of all nodes, in which each connection counts once although two nodes have seen it. Immutable.
+ *
+ * @param networks the containers' address ranges
+ * @param workloads all that any node knows, once for each set of labels
+ * @param rows at most one allowed and one blocked row for each flow
+ */
+public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<FlowEnd> workloads, List<FlowRow> rows) {
+    /** Merges the rows that had a connection since a time. Throws if no node has answered. */
+    public static ClusterHistory merge(List<NodeExport> nodes, Instant since) throws IOException {
+        Map<Flow, Views> flows = new HashMap<>();
+        Set<FlowEnd> workloads = new HashSet<>();
+        List<NodeHistory.Header> headers = new ArrayList<>();
+        List<Coverage.Missing> missing = new ArrayList<>();
+        List<Coverage.NotCounted> gaps = new ArrayList<>();
+        for (NodeExport each : nodes) {
+            try {
+                NodeHistory history = each.history();
+                headers.add(history.header());
+                workloads.addAll(history.workloads());
+                history.rows()
+                        .forEach(row -> flows.computeIfAbsent(row.flow(), flow -> new Views())
+                                .add(row));
+                history.header()
+                        .gaps()
+                        .forEach((code, gap) -> gaps.add(new Coverage.NotCounted(
+                                each.node(), code, gap.count(), gap.firstTime(), gap.lastTime())));
+            } catch (IOException e) {
+                missing.add(new Coverage.Missing(
+                        each.node(), LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
+            }
+        }
+        if (headers.isEmpty()) {
+            throw new IOException("there is no flow history"
+                    + missing.stream()
+                            .limit(1)
+                            .map(each -> "; " + each.node() + ": " + each.reason())
+                            .collect(Collectors.joining()));
+        }
+        gaps.removeIf(gap -> gap.last().isBefore(since));
+        List<Instant> starts = Lists.transform(headers, each -> Comparators.max(each.from(), since));
+        return new ClusterHistory(
+                new Coverage(
+                        Collections.min(starts),
+                        Collections.max(starts),
+                        Collections.max(Lists.transform(headers, NodeHistory.Header::until)),
+                        headers.size(),
+                        missing,
+                        gaps),
+                headers.stream()
+                        .flatMap(each -> each.networks().stream())
+                        .distinct()
+                        .toList(),
+                workloads,
+                flows.entrySet().stream()
+                        .flatMap(each -> each.getValue().rows(each.getKey()))
+                        .filter(row -> row.tally().last() >= since.getEpochSecond())
+                        .toList());
+    }
+
+    /** What the senders' and the receivers' nodes have counted of one flow. */
+    private static final class Views {
+        private Tally sent = Tally.NONE;
+        private Tally received = Tally.NONE;
+        private Tally blocked = Tally.NONE;
+        private Tally local = Tally.NONE;
+        private boolean isRefusedByReceiver;
+
+        private void add(FlowRow row) {
+            if (row.isBlocked()) {
+                blocked = blocked.plus(row.tally());
+                isRefusedByReceiver |= row.seenBy() == SeenBy.RECEIVER;
+                return;
+            }
+            switch (row.seenBy()) {
+                case SENDER -> sent = sent.plus(row.tally());
+                case RECEIVER -> received = received.plus(row.tally());
+                case BOTH -> local = local.plus(row.tally());
+            }
+        }
+
+        /** A connection that the receiver's node has blocked has passed the sender's. */
+        private Stream<FlowRow> rows(Flow flow) {
+            Tally both = sent.plus(received);
+            Tally remote = isRefusedByReceiver
+                    ? received
+                    : new Tally(Math.max(sent.count(), received.count()), both.first(), both.last());
+            SeenBy seenBy = local.count() + received.count() > 0 ? SeenBy.BOTH : SeenBy.SENDER;
+            return Stream.of(
+                            new FlowRow(flow, false, seenBy, local.plus(remote)),
+                            new FlowRow(flow, true, SeenBy.BOTH, blocked))
+                    .filter(row -> row.tally().count() > 0);
+        }
+    }
+}

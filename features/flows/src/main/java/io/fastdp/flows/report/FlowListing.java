@@ -1,0 +1,110 @@
+package io.fastdp.flows.report;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.Comparators;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.flows.history.FlowEnd;
+import io.fastdp.flows.history.FlowRow;
+import io.fastdp.policy.explain.Port;
+import io.fastdp.policy.explain.TextPage;
+import io.fastdp.policy.explain.Verdict;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The answer of {@code fastdp flows}. Immutable. */
+public record FlowListing(Coverage coverage, List<Line> flows) implements JsonRecord {
+    /** A longer name shifts only its own line. */
+    private static final int MAX_COLUMN = 40;
+
+    /** An end without its labels. */
+    public record End(
+            @JsonMember(code = true) FlowEnd.Kind kind,
+            String namespace,
+            String name,
+            Optional<InetAddress> address,
+            String text)
+            implements JsonRecord {
+        static End of(FlowEnd end) {
+            return new End(end.kind(), end.namespace(), end.name(), end.address(), end.toString());
+        }
+    }
+
+    public record Line(End source, End destination, Port port, Verdict outcome, long count, Instant first, Instant last)
+            implements JsonRecord {
+        static final Comparator<Line> ORDER = Comparator.comparing((Line each) -> each.source.text())
+                .thenComparing(each -> each.destination.text())
+                .thenComparingInt(each -> each.port.port())
+                .thenComparing(each -> each.port.toString())
+                .thenComparing(Line::outcome);
+
+        private Line plus(Line other) {
+            return new Line(
+                    source,
+                    destination,
+                    port,
+                    outcome,
+                    count + other.count,
+                    Comparators.min(first, other.first),
+                    Comparators.max(last, other.last));
+        }
+    }
+
+    public static FlowListing of(ClusterHistory history, Predicate<FlowRow> wanted) {
+        return new FlowListing(history.coverage(), lines(history.rows().stream().filter(wanted)));
+    }
+
+    /** Sorts rows, and joins those that differ only in labels, as after an upgrade of a workload. */
+    static List<Line> lines(Stream<FlowRow> rows) {
+        Map<FlowEnd, End> ends = new HashMap<>();
+        Map<Line, Line> lines = new TreeMap<>(Line.ORDER);
+        rows.map(row -> new Line(
+                        ends.computeIfAbsent(row.flow().source(), End::of),
+                        ends.computeIfAbsent(row.flow().destination(), End::of),
+                        row.flow().port(),
+                        row.isBlocked() ? Verdict.BLOCKED : Verdict.ALLOWED,
+                        row.tally().count(),
+                        row.tally().firstTime(),
+                        row.tally().lastTime()))
+                .forEach(line -> lines.merge(line, line, Line::plus));
+        return List.copyOf(lines.values());
+    }
+
+    public String text() {
+        List<List<String>> table =
+                new ArrayList<>(List.of(List.of("SOURCE", "DESTINATION", "PORT", "OUTCOME", "COUNT", "LAST (UTC)")));
+        flows.forEach(each -> table.add(List.of(
+                each.source().text(),
+                each.destination().text(),
+                each.port().toString(),
+                each.outcome().toString(),
+                String.valueOf(each.count()),
+                Coverage.shown(each.last()))));
+        int[] widths = IntStream.range(0, table.get(0).size() - 1)
+                .map(column -> table.stream()
+                        .mapToInt(row -> row.get(column).length())
+                        .filter(length -> length <= MAX_COLUMN)
+                        .max()
+                        .orElse(0))
+                .toArray();
+        StringBuilder text = new StringBuilder();
+        for (List<String> row : table) {
+            for (int i = 0; i < widths.length; i++) {
+                text.append(Strings.padEnd(row.get(i), widths[i], ' ')).append("  ");
+            }
+            text.append(row.get(widths.length)).append('\n');
+        }
+        return (flows.isEmpty() ? "No such connection was recorded.\n" : text) + "\n"
+                + coverage.describe(new TextPage());
+    }
+}

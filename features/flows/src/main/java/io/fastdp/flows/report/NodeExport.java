@@ -1,0 +1,126 @@
+package io.fastdp.flows.report;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.diagnostics.rpc.RpcReply;
+import io.fastdp.flows.FlowRpc;
+import io.fastdp.flows.FlowRpc.Part;
+import io.fastdp.flows.FlowRpc.Request;
+import io.fastdp.flows.history.NodeHistory;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.Collectors;
+
+/**
+ * One node's encoded history, or the reason why it is missing. This is a line of {@code fastdp flows --export}. Immutable.
+ *
+ * @param hasPassword whether the node's mesh lets agents fetch each other's histories
+ * @param data a {@link NodeHistory} in Base64
+ */
+public record NodeExport(String node, boolean hasPassword, Optional<String> data, String reason) implements JsonRecord {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final int PARALLEL_DOWNLOADS = 4;
+    private static final int MAX_BYTES = 32 << 20;
+
+    public NodeExport {
+        node = LogMessageFormatter.singleLine(node);
+        reason = LogMessageFormatter.singleLine(reason);
+    }
+
+    /** Fetches the rows that involve any of the namespaces, or all rows. Blocks. */
+    public static List<NodeExport> fetch(RpcClient rpc, List<String> nodes, List<String> namespaces)
+            throws IOException {
+        List<RpcReply<Part>> copies = rpc.request(FlowRpc.KIND, new Request(namespaces, "", 0), nodes, TIMEOUT);
+        ExecutorService threads = Threads.pool("fastdp-download", PARALLEL_DOWNLOADS, Integer.MAX_VALUE);
+        try {
+            List<CompletableFuture<NodeExport>> all = copies.stream()
+                    .map(each -> CompletableFuture.supplyAsync(() -> download(rpc, each), threads))
+                    .toList();
+            return all.stream().map(CompletableFuture::join).toList();
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static NodeExport download(RpcClient rpc, RpcReply<Part> prepared) {
+        try {
+            Part copy = prepared.answerOrThrow();
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            while (all.size() < copy.size()) {
+                byte[] part = Base64.getDecoder()
+                        .decode(rpc.requestOne(
+                                        FlowRpc.KIND,
+                                        new Request(List.of(), copy.id(), all.size()),
+                                        prepared.peer(),
+                                        TIMEOUT)
+                                .answerOrThrow()
+                                .data());
+                if (part.length == 0 || copy.size() > MAX_BYTES) {
+                    throw new IOException("its response is empty or too large");
+                }
+                all.write(part);
+            }
+            return new NodeExport(
+                    prepared.node(),
+                    copy.hasPassword(),
+                    Optional.of(Base64.getEncoder().encodeToString(all.toByteArray())),
+                    "");
+        } catch (IOException | IllegalArgumentException e) {
+            return new NodeExport(prepared.node(), false, Optional.empty(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Reads lines up to an empty one, and no further. A node's history replaces a line that says why it is missing. */
+    public static List<NodeExport> read(InputStream in) throws IOException {
+        Set<NodeExport> all = new LinkedHashSet<>();
+        int number = 1;
+        for (String line = readLine(in); !line.isBlank(); line = readLine(in), number++) {
+            try {
+                all.add(JsonField.parse(line.getBytes(UTF_8)).as(NodeExport.class));
+            } catch (IOException | JsonFieldException e) {
+                throw new IOException(
+                        "line " + number + " is not from 'fastdp flows --export', or not in UTF-8: " + e.getMessage(),
+                        e);
+            }
+        }
+        Set<String> present = all.stream()
+                .filter(each -> each.data.isPresent())
+                .map(NodeExport::node)
+                .collect(Collectors.toSet());
+        return all.stream()
+                .filter(each -> each.data.isPresent() || !present.contains(each.node))
+                .toList();
+    }
+
+    private static String readLine(InputStream in) throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (int next = in.read(); next >= 0 && next != '\n' && line.size() < 2 * MAX_BYTES; next = in.read()) {
+            line.write(next);
+        }
+        return line.toString(UTF_8);
+    }
+
+    NodeHistory history() throws IOException {
+        String encoded = data.orElseThrow(() -> new IOException(reason));
+        try {
+            return NodeHistory.decode(Base64.getDecoder().decode(encoded));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException("its history cannot be read: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.fastdp.flows;
+
+import static com.google.common.net.InetAddresses.forString;
+import static io.fastdp.flows.history.Rows.allowed;
+import static io.fastdp.flows.history.Rows.app;
+import static io.fastdp.flows.history.Rows.history;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonWriter;
+import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.diagnostics.rpc.RpcResult;
+import io.fastdp.flows.count.Interval;
+import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.naming.Lease;
+import io.fastdp.flows.naming.LocalLeases;
+import io.fastdp.flows.report.ClusterHistory;
+import io.fastdp.flows.report.NodeExport;
+import io.fastdp.mesh.peer.PeerName;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Agents of other releases read these messages. */
+class FlowRpcTest {
+    @Test
+    void largeHistoryArrivesInPartsThatFitAResponse() throws IOException {
+        Random random = new Random(1);
+        NodeHistory all = history(IntStream.range(0, 15_000)
+                .mapToObj(i -> allowed(app("a" + random.nextLong()), app("db"), i))
+                .toList());
+        FlowRpc handler = new FlowRpc(() -> all, true);
+        List<Integer> sizes = new ArrayList<>();
+        RpcClient client = (kind, arguments, nodes, within) -> {
+            String json = JsonWriter.compact(handler.handle(PeerName.of(1), FlowRpc.KIND.readRequest(arguments)));
+            sizes.add(json.length());
+            return List.of(new RpcResult.Entry(
+                    "p", "a", RpcResult.Outcome.ANSWERED, Optional.empty(), "", JsonField.parse(json.getBytes(UTF_8))));
+        };
+
+        assertThat(ClusterHistory.merge(NodeExport.fetch(client, RpcClient.ALL, List.of("shop")), Instant.EPOCH)
+                        .rows())
+                .hasSameSizeAs(all.rows());
+        assertThat(sizes).hasSizeGreaterThan(2).allMatch(size -> size < 256 << 10);
+    }
+
+    @Test
+    void messagesKeepTheirForm() {
+        Lease lease = new Lease(1, 2, forString("10.32.0.5"), new Interval(3, 4), "c", Optional.of(app("db")));
+
+        assertThat(FlowRpc.KIND.access()).isEqualTo(RpcKind.Access.WITH_PASSWORD);
+        assertThat(JsonWriter.compact(List.of(
+                        new FlowRpc.Request(List.of("shop"), "i", 1),
+                        new FlowRpc.Part("i", 2, true, "AA"),
+                        new LocalLeases.Request("e", 1),
+                        new LocalLeases.Changes("e", 5, List.of(lease), false))))
+                .isEqualToIgnoringWhitespace("""
+                [{"namespaces":["shop"],"id":"i","offset":1}, {"id":"i","size":2,"hasPassword":true,"data":"AA"},
+                 {"epoch":"e","version":1}, {"epoch":"e","now":5,"leases":[{"id":1,"version":2,"address":"10.32.0.5",
+                   "period":{"start":3,"end":4},"container":"c",
+                   "holder":{"kind":"workload","namespace":"shop","name":"db","labels":{"app":"db"},"ports":[]}}],"hasMore":false}]""");
+    }
+}

@@ -1,0 +1,92 @@
+package io.fastdp.flows.report;
+
+import static io.fastdp.flows.history.Rows.allowed;
+import static io.fastdp.flows.history.Rows.app;
+import static io.fastdp.flows.history.Rows.blocked;
+import static io.fastdp.flows.history.Rows.history;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fastdp.base.json.JsonWriter;
+import io.fastdp.flows.history.FlowRow;
+import io.fastdp.flows.history.FlowRow.SeenBy;
+import io.fastdp.flows.history.Rows;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ClusterHistoryTest {
+    private static final FlowRow ROW = allowed(app("web"), app("db"), 5432);
+    private static final NodeExport SILENT = new NodeExport("b", false, Optional.empty(), "it is busy");
+
+    static NodeExport export(String node, FlowRow... rows) {
+        return new NodeExport(
+                node,
+                true,
+                Optional.of(Base64.getEncoder()
+                        .encodeToString(history(List.of(rows)).encode())),
+                "");
+    }
+
+    private static FlowRow seenBy(SeenBy side) {
+        return new FlowRow(ROW.flow(), false, side, ROW.tally());
+    }
+
+    private static ClusterHistory merge(NodeExport... nodes) throws IOException {
+        return ClusterHistory.merge(List.of(nodes), Instant.EPOCH);
+    }
+
+    @Test
+    void connectionThatBothNodesHaveSeenCountsOnce() throws IOException {
+        assertThat(merge(export("a", seenBy(SeenBy.SENDER), ROW), export("b", seenBy(SeenBy.RECEIVER)))
+                        .rows())
+                .extracting(row -> row.tally().count())
+                .containsExactly(2L);
+    }
+
+    @Test
+    void connectionThatTheReceiverBlocksIsNotAllowed() throws IOException {
+        assertThat(merge(export("a", seenBy(SeenBy.SENDER)), export("b", blocked(seenBy(SeenBy.RECEIVER), 0)))
+                        .rows())
+                .containsExactly(blocked(ROW, 0));
+    }
+
+    @Test
+    void silentReceiverIsNamedAndGetsNoIngressRule() throws IOException {
+        ClusterHistory all =
+                merge(export("a", seenBy(SeenBy.SENDER)), SILENT, new NodeExport("c", true, Optional.of("?"), ""));
+
+        assertThat(PolicySuggestion.of(all, "shop"))
+                .contains("# No answer from b: it is busy", "# No answer from c: its history cannot be read")
+                .doesNotContain("ingress:");
+    }
+
+    @Test
+    void exportFromWindowsEndsAtAnEmptyLineAndPrefersAHistory() throws IOException {
+        NodeExport own = export("b", ROW);
+        InputStream in = new ByteArrayInputStream(
+                ("\uFEFF" + JsonWriter.compact(SILENT) + "\r\n" + JsonWriter.compact(own) + "\r\n\r\nrest")
+                        .getBytes(UTF_8));
+
+        assertThat(NodeExport.read(in)).containsExactly(own);
+        assertThatThrownBy(() -> NodeExport.read(in))
+                .hasMessageContaining("line 1 is not from 'fastdp flows --export'");
+    }
+
+    @Test
+    void versionsOfAWorkloadShareALineUntilItIsTooOld() throws IOException {
+        NodeExport node = export("a", ROW, allowed(app("web", Map.of("version", "2")), app("db"), 5432));
+
+        assertThat(FlowListing.of(merge(node), row -> true).text())
+                .contains("\nshop/web  shop/db      5432/tcp  allowed  2      2027-01-01 00:00\n");
+        assertThat(ClusterHistory.merge(List.of(node), Rows.NOW.plusSeconds(1)).rows())
+                .isEmpty();
+    }
+}
