@@ -4,6 +4,8 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.fastdp.controller.forwarding.ActionBuilder;
@@ -40,6 +42,9 @@ final class TunnelPlanner {
     private final RoutingTable routes;
     private final Map<TunnelId, Tunnel> tunnels = new LinkedHashMap<>();
 
+    /** The destinations of each source whose frames would return to their previous hop. */
+    private final SetMultimap<PeerName, PeerName> bounced = LinkedHashMultimap.create();
+
     TunnelPlanner(ForwardingState state) {
         this.state = state;
         this.builder = new ActionBuilder(state);
@@ -51,10 +56,11 @@ final class TunnelPlanner {
         state.links().connections().values().forEach(this::planNewNeighbour);
         for (RoutingTable.Relay relay : Iterables.concat(routes.relays(), state.drainingRelays())) {
             if (!relay.from().equals(relay.to())) {
-                planRelay(relay.source(), relay.destination());
+                planRelay(relay);
             }
         }
         planStandbyRelays();
+        bounced.forEach(this::planSender);
         return new TunnelPlan(ImmutableMap.copyOf(tunnels));
     }
 
@@ -83,7 +89,7 @@ final class TunnelPlanner {
                 if (tunnels.size() + 2 > limit) {
                     return;
                 }
-                planRelayed(source, destination);
+                planRelayed(source, destination, source);
                 planSender(/* source= */ destination, /* destination= */ source);
             }
         }
@@ -121,7 +127,8 @@ final class TunnelPlanner {
         ImmutableSet.Builder<TunnelId> copies = ImmutableSet.builder();
         for (PeerName next : peer.broadcastTo()) {
             if (sending(next).isPresent()) {
-                planRelay(name, next);
+                planRelay(
+                        new RoutingTable.Relay(name, next, peer.broadcastFrom().orElse(name), next));
                 builder.tunnelId(next, name).ifPresent(copies::add);
             }
         }
@@ -142,12 +149,23 @@ final class TunnelPlanner {
     }
 
     /** Both directions, since the device of each sends the other's frames. */
-    private void planRelay(PeerName one, PeerName other) {
-        planRelayed(one, other);
-        planRelayed(other, one);
+    private void planRelay(RoutingTable.Relay relay) {
+        planRelayed(relay.source(), relay.destination(), relay.from());
+        planRelayed(relay.destination(), relay.source(), relay.to());
     }
 
-    private void planRelayed(PeerName source, PeerName destination) {
+    /**
+     * Frames never return to their previous hop or their source. A node with openvswitch would take them for the kernel's
+     * path-MTU replies, and the source's bridge would then learn its own container's address on the tunnel's port.
+     */
+    private void planRelayed(PeerName source, PeerName destination, PeerName previousHop) {
+        if (routes.peer(destination)
+                .map(PeerEntry::nextHop)
+                .filter(next -> next.equals(previousHop) || next.equals(source))
+                .isPresent()) {
+            bounced.put(source, destination);
+            return;
+        }
         Optional<VxlanPath> back = sending(source);
         Optional<VxlanPath> path =
                 back.or(() -> routes.peer(source).map(PeerEntry::nextHop).flatMap(builder::path));

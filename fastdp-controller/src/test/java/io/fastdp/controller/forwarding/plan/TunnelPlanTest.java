@@ -3,14 +3,18 @@ package io.fastdp.controller.forwarding.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.ForwardingFixture;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
 import io.fastdp.controller.forwarding.routing.TunnelId;
+import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.netlink.xfrm.Network;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node 1 plans its VXLAN devices; a line is: received id, where it sends, roles, devices that send its frames on. */
 class TunnelPlanTest {
@@ -58,6 +62,20 @@ class TunnelPlanTest {
                         "2>3 2 [] [3>2]",
                         "3>1 3 [DELIVERS, BROADCASTS, HEARTBEATS] [2>3]",
                         "3>2 3 [] [2>3]");
+    }
+
+    /** Nodes 1 and 2 lose node 3 one after the other, and each takes the other for its relay. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void aRelayNeverSendsFramesBackToTheirPreviousHop(int source) {
+        scene.connect(2);
+        scene.connect(3);
+        scene.mesh("1-2 1-3 2-4");
+        scene.on(new AgentEvent.ConnectionStopped(3, CloseReason.ERROR));
+
+        scene.mesh("1-2 2-3 2-4");
+
+        assertThat(plan()).contains(source + ">3 2 [] []", "3>%d 2 [] [%1$d>3]".formatted(source));
     }
 
     @Test
