@@ -118,7 +118,8 @@ final class FlowsFeature implements Feature<FlowsFeature.Settings, FlowHistoryRe
                             container -> it.sources().find(container, platform.api()),
                             platform.policies(),
                             platform.isServiceAddress()));
-            return hooks;
+            return started.map(it -> hooks.withAdmission("the flow history", it.recorder()::admit))
+                    .orElse(hooks);
         }
 
         @Override

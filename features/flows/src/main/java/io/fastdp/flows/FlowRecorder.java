@@ -1,6 +1,5 @@
 package io.fastdp.flows;
 
-import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.OpenProblems;
@@ -48,8 +47,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -70,10 +71,14 @@ public final class FlowRecorder implements AutoCloseable {
     /** A later response is used in the next round. */
     private static final Duration RESPONSE_WAIT = Duration.ofMillis(500);
 
-    /** However often addresses change, the pause after a read is this many times as long as the read. */
-    private static final int PAUSE_FACTOR = 30;
+    /** However often addresses change, reads take one part in this many of the time, apart from a burst. */
+    private static final int DUTY_CYCLE = 30;
 
-    private static final Duration MIN_PAUSE = Duration.ofMillis(50);
+    /** A read must follow a release by more than the uncertainty of another node's times. */
+    private static final Duration READ_DELAY = Duration.ofMillis(200);
+
+    /** In this time, all nodes have usually learnt of a release and read their counters. */
+    private static final Duration REUSE_DELAY = Duration.ofMillis(600);
 
     private final Node node;
     private final String bootId = BootId.read();
@@ -178,6 +183,14 @@ public final class FlowRecorder implements AutoCloseable {
         loop.wake();
     }
 
+    /** Completes when a new container's connections can be told from those of its address's previous holder. */
+    public CompletionStage<?> admit(Attachment container) {
+        long wait = leases.releasedAt(container.addresses()) + REUSE_DELAY.toMillis() - Interval.now();
+        return wait <= 0
+                ? CompletableFuture.completedFuture(true)
+                : new CompletableFuture<Boolean>().completeOnTimeout(true, wait, TimeUnit.MILLISECONDS);
+    }
+
     /** Starts the threads. The policies know the domain names of outside addresses. */
     public void start(
             LeaseNamer.Directory directory, Optional<PolicyControl> enforced, Predicate<InetAddress> services) {
@@ -190,10 +203,13 @@ public final class FlowRecorder implements AutoCloseable {
     private void run() throws IOException, InterruptedException {
         long settleAt = 0;
         long scanAt = 0;
+        long paidUntil = 0;
         while (loop.nextRound()) {
             long start = Interval.now();
             read();
-            Duration pause = Duration.ofMillis(settleAt == 0 ? 0 : (Interval.now() - start) * PAUSE_FACTOR);
+            paidUntil = Math.max(paidUntil, start - INTERVAL.toMillis())
+                    + (settleAt == 0 ? 0 : (Interval.now() - start) * DUTY_CYCLE);
+            paidUntil = Math.min(paidUntil, start + INTERVAL.toMillis());
             if (start >= settleAt) {
                 settle();
                 store.saveWithin(settleAt == 0 ? Duration.ZERO : SAVE_DELAY);
@@ -203,9 +219,9 @@ public final class FlowRecorder implements AutoCloseable {
                 scanAt = start + OPEN_CONNECTIONS_INTERVAL.toMillis();
                 renewOpenConnections();
             }
-            loop.pause(Comparators.min(pause, INTERVAL));
+            loop.pause(Duration.ofMillis(paidUntil - Interval.now()));
             if (loop.awaitChange(Duration.ofMillis(settleAt - Interval.now()))) {
-                loop.pause(MIN_PAUSE);
+                loop.pause(READ_DELAY);
             }
         }
     }

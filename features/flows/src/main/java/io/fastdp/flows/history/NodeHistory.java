@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -69,7 +70,8 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
                                         row.flow().source(), row.flow().destination())))
                 .forEach(end -> ends.putIfAbsent(end, ends.size()));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (var out = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes)))) {
+        Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+        try (var out = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes, deflater)))) {
             out.writeByte(VERSION);
             writeJson(header, out);
             out.writeInt(ends.size());
@@ -83,6 +85,8 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
             trailer.write(out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            deflater.end();
         }
         return bytes.toByteArray();
     }

@@ -86,6 +86,15 @@ public final class LocalLeases {
         });
     }
 
+    /** When an earlier container has last given up any of these addresses; 0 if none has. */
+    public synchronized long releasedAt(Set<InetAddress> addresses) {
+        return leases.values().stream()
+                .filter(each -> !each.isOpen() && addresses.contains(each.address()))
+                .mapToLong(each -> each.period().end())
+                .max()
+                .orElse(0);
+    }
+
     public synchronized List<Lease> all() {
         return List.copyOf(leases.values());
     }

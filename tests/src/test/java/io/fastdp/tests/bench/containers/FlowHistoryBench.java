@@ -84,6 +84,7 @@ class FlowHistoryBench {
                     ListedFlows.of(flows.node(1).node(), "-n", "shop", flows.history()),
                     row -> !row.contains("unknown"));
 
+            System.out.println(Maps.difference(flows.expected(), named));
             assertThat(named)
                     .allSatisfy((row, count) -> assertThat(count)
                             .as(row)
@@ -212,7 +213,9 @@ class FlowHistoryBench {
                 Map.of(MacAddress.of(name.value()), ImmutableSet.of()));
         PeerRpc.on(mesh, true, Set::of).register(FlowRpc.KIND, new FlowRpc(() -> history, true));
         mesh.start();
-        mesh.connect(List.of(agent.address()), false).toCompletableFuture().join();
+        mesh.connect(List.of(agent.address() + ":" + MeshConfig.DEFAULT_PORT), false)
+                .toCompletableFuture()
+                .join();
         return mesh;
     }
 
