@@ -45,7 +45,8 @@ class FlowRpcTest {
                     "p", "a", RpcResult.Outcome.ANSWERED, Optional.empty(), "", JsonField.parse(json.getBytes(UTF_8))));
         };
 
-        assertThat(ClusterHistory.merge(NodeExport.fetch(client, RpcClient.ALL, List.of("shop")), Instant.EPOCH)
+        assertThat(ClusterHistory.merge(
+                                NodeExport.fetch(client, RpcClient.ALL, List.of("shop"), line -> {}), Instant.EPOCH)
                         .rows())
                 .hasSameSizeAs(all.rows());
         assertThat(sizes).hasSizeGreaterThan(2).allMatch(size -> size < 256 << 10);

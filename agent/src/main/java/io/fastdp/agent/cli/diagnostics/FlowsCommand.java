@@ -25,7 +25,7 @@ public record FlowsCommand(AgentClient agent, InputStream standardInput, Console
     public int run(List<String> arguments) throws UsageException, IOException {
         Arguments options = Command.FLOWS.parse(arguments).requireWords(0, 0);
         Predicate<FlowRow> wanted = filter(options);
-        HistorySource source = new HistorySource(agent, options, standardInput);
+        HistorySource source = new HistorySource(agent, options, standardInput, console);
         Instant since = source.since();
         List<NodeExport> nodes =
                 source.read(options.option(Option.FLOWS_NAMESPACE).stream().toList());

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Gets the flow history for a command, from the nodes or from an export, as its options say. Blocks. */
-record HistorySource(AgentClient agent, Arguments options, InputStream standardInput) {
+record HistorySource(AgentClient agent, Arguments options, InputStream standardInput, Console console) {
     /** Returns the rows that involve any of the namespaces, or all rows. An export may have more. */
     List<NodeExport> read(List<String> namespaces) throws IOException {
         Optional<String> file = options.option(Option.HISTORY);
@@ -35,7 +35,8 @@ record HistorySource(AgentClient agent, Arguments options, InputStream standardI
                     options.has(Option.FLOWS_LOCAL)
                             ? List.of(report().router().name().toString())
                             : RpcClient.ALL,
-                    namespaces);
+                    namespaces,
+                    line -> console.err().println("fastdp: " + line));
         }
         try {
             if (file.get().equals("-")) {
@@ -50,7 +51,7 @@ record HistorySource(AgentClient agent, Arguments options, InputStream standardI
     }
 
     /** Like {@link #read}, but returns nothing if this node records no flows, or if the caller may not read them. */
-    List<NodeExport> readIfAvailable(List<String> namespaces, Console console) {
+    List<NodeExport> readIfAvailable(List<String> namespaces) {
         boolean isOn = false;
         try {
             isOn = report().flowHistory().isPresent();

@@ -121,7 +121,7 @@ public final class PolicyCommand {
         Arguments options = Command.POLICY.parse("check", arguments).requireWords(1, 1);
         String name = options.words().get(0);
         String namespace = options.value(Option.NAMESPACE);
-        HistorySource history = new HistorySource(agent.client(), options, standardInput);
+        HistorySource history = new HistorySource(agent.client(), options, standardInput, console);
         Instant since = history.since();
         // On standard input, an export precedes the policies.
         boolean hasExport = options.option(Option.HISTORY).isPresent();
@@ -139,7 +139,7 @@ public final class PolicyCommand {
         }
         Map<String, List<String>> form = json(options);
         form.put("policies", List.of(JsonWriter.compact(Map.of("items", file.policies()))));
-        List<NodeExport> nodes = hasExport ? exported : history.readIfAvailable(file.namespaces(), console);
+        List<NodeExport> nodes = hasExport ? exported : history.readIfAvailable(file.namespaces());
         if (hasExport || !nodes.isEmpty()) {
             form.put("skip-ended", List.of("true"));
         }
@@ -182,7 +182,7 @@ public final class PolicyCommand {
 
     private int suggest(List<String> arguments) throws UsageException, IOException {
         Arguments options = Command.POLICY.parse("suggest", arguments).requireWords(1, 1);
-        HistorySource history = new HistorySource(agent.client(), options, standardInput);
+        HistorySource history = new HistorySource(agent.client(), options, standardInput, console);
         Instant since = history.since();
         console.out()
                 .print(PolicySuggestion.of(

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -35,6 +36,7 @@ import java.util.stream.Collectors;
 public record NodeExport(String node, boolean hasPassword, Optional<String> data, String reason) implements JsonRecord {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int PARALLEL_DOWNLOADS = 4;
+    private static final int LONG_DOWNLOAD_MB = 5;
     private static final int MAX_BYTES = 32 << 20;
 
     public NodeExport {
@@ -42,10 +44,14 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
         reason = LogMessageFormatter.singleLine(reason);
     }
 
-    /** Fetches the rows that involve any of the namespaces, or all rows. Blocks. */
-    public static List<NodeExport> fetch(RpcClient rpc, List<String> nodes, List<String> namespaces)
-            throws IOException {
+    /** Fetches the rows that involve any of the namespaces, or all rows. Blocks, and announces a long download. */
+    public static List<NodeExport> fetch(
+            RpcClient rpc, List<String> nodes, List<String> namespaces, Consumer<String> progress) throws IOException {
         List<RpcReply<Part>> copies = rpc.request(FlowRpc.KIND, new Request(namespaces, "", 0), nodes, TIMEOUT);
+        long megabytes = copies.stream().mapToLong(each -> each.answer().size()).sum() / 1_000_000;
+        if (megabytes >= LONG_DOWNLOAD_MB) {
+            progress.accept("fetching " + megabytes + " MB of history from " + copies.size() + " nodes");
+        }
         ExecutorService threads = Threads.pool("fastdp-download", PARALLEL_DOWNLOADS, Integer.MAX_VALUE);
         try {
             List<CompletableFuture<NodeExport>> all = copies.stream()

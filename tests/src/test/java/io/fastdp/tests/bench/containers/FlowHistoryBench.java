@@ -84,7 +84,6 @@ class FlowHistoryBench {
                     ListedFlows.of(flows.node(1).node(), "-n", "shop", flows.history()),
                     row -> !row.contains("unknown"));
 
-            System.out.println(Maps.difference(flows.expected(), named));
             assertThat(named)
                     .allSatisfy((row, count) -> assertThat(count)
                             .as(row)

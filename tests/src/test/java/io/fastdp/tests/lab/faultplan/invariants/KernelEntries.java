@@ -36,6 +36,8 @@ record KernelEntries(FaultCluster cluster) implements Invariant {
             }
             // Its rules name the bounds of a network, and no container.
             tables.remove("table bridge fastdp-subnets");
+            // Its counters outlive their containers on purpose, and expire by themselves.
+            tables.keySet().removeIf(name -> name.endsWith("fastdp-flows"));
             if (mixed) {
                 // A host that was rolled back to a release without the guard cannot withdraw what it has announced.
                 tables.keySet().removeIf(name -> name.contains("fastdp-sources"));
