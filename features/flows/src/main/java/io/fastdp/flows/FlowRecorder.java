@@ -1,6 +1,7 @@
 package io.fastdp.flows;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.retry.SupervisedLoop;
@@ -203,13 +204,14 @@ public final class FlowRecorder implements AutoCloseable {
     private void run() throws IOException, InterruptedException {
         long settleAt = 0;
         long scanAt = 0;
-        long paidUntil = 0;
+        long nextReadAt = 0;
         while (loop.nextRound()) {
             long start = Interval.now();
             read();
-            paidUntil = Math.max(paidUntil, start - INTERVAL.toMillis())
+            // The first read creates the tables, which takes much longer.
+            nextReadAt = Math.max(nextReadAt, start - INTERVAL.toMillis())
                     + (settleAt == 0 ? 0 : (Interval.now() - start) * DUTY_CYCLE);
-            paidUntil = Math.min(paidUntil, start + INTERVAL.toMillis());
+            nextReadAt = Math.min(nextReadAt, start + INTERVAL.toMillis());
             if (start >= settleAt) {
                 settle();
                 store.saveWithin(settleAt == 0 ? Duration.ZERO : SAVE_DELAY);
@@ -219,7 +221,7 @@ public final class FlowRecorder implements AutoCloseable {
                 scanAt = start + OPEN_CONNECTIONS_INTERVAL.toMillis();
                 renewOpenConnections();
             }
-            loop.pause(Duration.ofMillis(paidUntil - Interval.now()));
+            loop.pause(Duration.ofMillis(nextReadAt - Interval.now()));
             if (loop.awaitChange(Duration.ofMillis(settleAt - Interval.now()))) {
                 loop.pause(READ_DELAY);
             }
@@ -254,12 +256,19 @@ public final class FlowRecorder implements AutoCloseable {
     /** Keeps the rows of connections that last for weeks. It adds none, since an entry may be that of an earlier holder. */
     private void renewOpenConnections() {
         Set<InetAddress> local = leases.all().stream().map(Lease::address).collect(Collectors.toSet());
-        var unused = new ConntrackReader(node.kernel()).read(local).thenAccept(open -> {
-            Interval now = new Interval(Interval.now(), Interval.now());
-            synchronized (this) {
-                open.keySet().forEach(each -> attribution.add(new Observation(each.flow(), false, 0, now, now)));
-            }
-        });
+        var unused = new ConntrackReader(node.kernel())
+                .read(local)
+                .thenAccept(open -> {
+                    Interval now = new Interval(Interval.now(), Interval.now());
+                    synchronized (this) {
+                        open.keySet()
+                                .forEach(each -> attribution.add(new Observation(each.flow(), false, 0, now, now)));
+                    }
+                })
+                .exceptionally(error -> {
+                    LOG.warn("The rows of long connections may expire: {}", Futures.message(error));
+                    return null;
+                });
     }
 
     private synchronized void settle() {
