@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Test;
 @Needs(Need.PREVIOUS_RELEASE)
 class DomainNamePolicyIT {
     private static final int NAMES = Environment.thorough() ? 1000 : 100;
+    private static final int RESOLVER_TIMEOUT_MILLIS = 5000;
     private static final String KNOWN = addressOf("1.ok.test");
 
     @Test
@@ -303,9 +305,13 @@ class DomainNamePolicyIT {
         return network.kubernetes().lab().inside("build-0", () -> PodSockets.connect(server, LabDnsServer.PORT));
     }
 
+    /** A query that is under way when the agent ends the connection loses its answer. The next one gets the reset. */
     private static boolean isReset(Socket connection) {
         try {
+            connection.setSoTimeout(RESOLVER_TIMEOUT_MILLIS);
             PodSockets.lookUp(connection, "7001.ok.test");
+            return false;
+        } catch (SocketTimeoutException e) {
             return false;
         } catch (SocketException e) {
             return true;
