@@ -284,7 +284,9 @@ class AgentTablesIT {
         Pattern.compile("(?ms)^\t\\w.*?^\t}").matcher(listing).results().forEach(part -> parts.add(part.group()));
         try {
             for (NftSet set : nft.sets(table)) {
-                parts.add(set.name() + " " + nft.elements(table, set));
+                // The elements of the flow history are counters too.
+                parts.add(
+                        set.name() + " " + (AgentTable.FLOWS.names().contains(table) ? "" : nft.elements(table, set)));
             }
         } catch (NetlinkException e) {
             throw new UncheckedIOException(e);

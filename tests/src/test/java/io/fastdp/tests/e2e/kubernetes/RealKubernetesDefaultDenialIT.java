@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Pastes the guide to a default denial into a real cluster, whose application has five workloads and a CronJob. */
-@AnyConfiguration
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
 @Needs({Need.KUBERNETES, Need.IMAGE, Need.COREDNS})
 class RealKubernetesDefaultDenialIT {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -14,6 +15,7 @@ import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.policy.ListedFlows;
 import io.fastdp.tests.lab.policy.SeededFlows;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Configuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ class FlowHistoryIT {
         try (SeededFlows flows = new SeededFlows()) {
             flows.start(SimulatedKubeProxy::iptables);
             assertExact(flows);
+            assertOnlyAPasswordSharesTheHistory(flows);
             assertBlockedIsNeverSuggested(flows);
         }
     }
@@ -60,6 +63,16 @@ class FlowHistoryIT {
         assertThat(flows.reusedAddresses()).isEqualTo(3);
         assertThat(ListedFlows.of(flows.node(1).node(), "-n", "shop", flows.history()))
                 .isEqualTo(flows.expected());
+    }
+
+    private static void assertOnlyAPasswordSharesTheHistory(SeededFlows flows) throws IOException {
+        Node node = flows.node(1).node();
+        if (Environment.configuration() == Configuration.MAIN) {
+            assertThat(ListedFlows.of(node, "-n", "shop")).isEqualTo(flows.expected());
+        } else {
+            assertThat(node.fastdp("flows").output())
+                    .contains("No answer from node02: remote 'flows' requires a mesh password");
+        }
     }
 
     private static void assertBlockedIsNeverSuggested(SeededFlows flows) throws IOException {
