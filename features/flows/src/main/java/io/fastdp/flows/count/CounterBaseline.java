@@ -49,8 +49,10 @@ final class CounterBaseline {
         long packets = tried.element().packets();
         Interval last = tried.lastPacket();
         Seen before = seen.get(key);
-        if (before == null || (packets <= before.tried() && last.start() > before.lastPacket() + TIMEOUT / 2)) {
-            before = new Seen(0, 0, last.end(), lastDump); // The element is new, or has expired and returned.
+        if (before == null
+                || packets < before.tried()
+                || (packets == before.tried() && last.start() > before.lastPacket() + TIMEOUT / 2)) {
+            before = new Seen(0, 0, last.end(), lastDump); // The element is new, or was removed and has returned.
         }
         long attempts = packets - before.tried();
         if (attempts <= 0) {

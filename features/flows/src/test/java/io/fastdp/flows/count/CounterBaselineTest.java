@@ -70,4 +70,11 @@ class CounterBaselineTest {
 
         assertThat(baseline.sourcesWith(3)).isEmpty();
     }
+
+    @Test
+    void elementOfAFlushedSetCountsFromZero() throws IOException {
+        read(1000, 5, 5);
+
+        assertThat(read(2000, 3, 2)).containsExactly(2L, -1L);
+    }
 }
