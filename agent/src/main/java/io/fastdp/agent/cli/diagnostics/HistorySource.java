@@ -52,16 +52,16 @@ record HistorySource(AgentClient agent, Arguments options, InputStream standardI
 
     /** Like {@link #read}, but returns nothing if this node records no flows, or if the caller may not read them. */
     List<NodeExport> readIfAvailable(List<String> namespaces) {
-        boolean isOn = false;
         try {
-            isOn = report().flowHistory().isPresent();
+            boolean isOn = report().flowHistory().isPresent();
             List<NodeExport> nodes = isOn ? read(namespaces) : List.of();
             if (isOn && nodes.stream().allMatch(each -> each.data().isEmpty())) {
                 throw new IOException("no node has answered");
             }
             return nodes;
         } catch (IOException | JsonFieldException e) {
-            if (isOn) {
+            // The caller reports a missing agent.
+            if (agent.isReachable()) {
                 console.err().println("fastdp: the flow history was not used: " + e.getMessage());
             }
             return List.of();
