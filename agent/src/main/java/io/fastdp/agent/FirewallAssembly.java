@@ -7,6 +7,7 @@ import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NetworkRole;
@@ -118,9 +119,7 @@ final class FirewallAssembly {
                         .isEmpty())
                 .map(Cidr::network)
                 .sorted(Comparator.comparing(Cidr::toString));
-        return Stream.concat(ipam.range().stream(), outside)
-                .flatMap(each ->
-                        Stream.concat(Stream.of(each.prefix()), ipam.ipv6().map(it -> it.derive(each)).stream()))
+        return Ipv6Range.withDerived(Stream.concat(ipam.range().stream(), outside), ipam.ipv6())
                 .map(IpPrefix::subnet)
                 .distinct()
                 .limit(MAX_BRIDGED_NETWORKS)

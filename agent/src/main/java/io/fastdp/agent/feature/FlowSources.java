@@ -27,14 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Tells the flow history where addresses are, and what the local containers are called. Thread-safe. */
 record FlowSources(LaunchConfig config, AgentCore node) {
     List<IpPrefix> networks() {
-        return config.ipam().range().stream()
-                .flatMap(range -> Stream.concat(
-                        Stream.of(range.prefix()), config.ipam().ipv6().stream().map(it -> it.derive(range))))
+        return Ipv6Range.withDerived(
+                        config.ipam().range().stream(), config.ipam().ipv6())
                 .toList();
     }
 

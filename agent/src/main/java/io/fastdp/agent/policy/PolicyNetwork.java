@@ -2,6 +2,7 @@ package io.fastdp.agent.policy;
 
 import com.google.common.base.Suppliers;
 import io.fastdp.controller.addressing.IpamIntegration;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.endpoints.Endpoint;
@@ -23,7 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Gives network policy enforcement the address ranges of pods and the addresses of other nodes' bridges. */
 public record PolicyNetwork(
@@ -61,11 +61,7 @@ public record PolicyNetwork(
     }
 
     private List<IpPrefix> withIpv6(List<Cidr> networks) {
-        return Stream.concat(
-                        networks.stream().map(Cidr::prefix),
-                        options.ipv6().stream()
-                                .flatMap(range -> networks.stream().map(range::derive)))
-                .toList();
+        return Ipv6Range.withDerived(networks.stream(), options.ipv6()).toList();
     }
 
     /** The MAC address of a bridge is the name of its peer, whose nickname is the name of its node. */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * needed and their answers are cached, so use a new instance for each command. Blocking; not thread-safe.
  */
 public final class ContainerDirectory {
-    static final String NAMESPACE = "netns:";
+    private static final String NAMESPACE = "netns:";
     private static final int MAX_SHOWN = 3;
 
     private final DockerContainers docker;
@@ -187,9 +187,11 @@ public final class ContainerDirectory {
                         .flatMap(address -> name(address).stream())
                         .findFirst())
                 .or(() -> local.pod().map(PodRef::toString));
-        String id = id(local);
-        return LogMessageFormatter.singleLine(
-                known.orElse(id.startsWith(NAMESPACE) ? id.substring(NAMESPACE.length()) : id));
+        return LogMessageFormatter.singleLine(known.orElse(withoutNamespacePrefix(id(local))));
+    }
+
+    static String withoutNamespacePrefix(String identifier) {
+        return identifier.startsWith(NAMESPACE) ? identifier.substring(NAMESPACE.length()) : identifier;
     }
 
     /** The name of the container that has an address, on any node. */

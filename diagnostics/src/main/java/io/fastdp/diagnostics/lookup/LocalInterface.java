@@ -38,7 +38,7 @@ public record LocalInterface(String identifier, Optional<PodRef> pod, String por
                 .map(id -> id.substring(0, DockerContainers.SHORT_ID))
                 .or(() -> Optional.of(identifier)
                         .filter(any -> !isAnonymous())
-                        .map(it -> it.replaceFirst("^" + ContainerDirectory.NAMESPACE, "")));
+                        .map(ContainerDirectory::withoutNamespacePrefix));
     }
 
     /** The id that Docker or a container runtime gave the container, if the identifier contains it. */

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The IPv6 range of the container network. IPv6 addresses are not allocated but derived: each is this prefix followed
@@ -55,6 +56,12 @@ public record Ipv6Range(@JsonMember("Range") IpPrefix prefix, boolean only, bool
      */
     public IpPrefix derive(Cidr address) {
         return new IpPrefix(derive(address.address()), MAX_PREFIX_LENGTH + address.prefixLength());
+    }
+
+    /** Returns each network, followed by its derived prefix if there is a range. */
+    public static Stream<IpPrefix> withDerived(Stream<Cidr> networks, Optional<Ipv6Range> range) {
+        return networks.flatMap(
+                each -> Stream.concat(Stream.of(each.prefix()), range.map(it -> it.derive(each)).stream()));
     }
 
     /** Whether an address is a derived IPv6 address under this prefix. */

@@ -118,10 +118,7 @@ final class HostOnlyFilter implements Closeable {
     }
 
     private List<IpPrefix> subnets(List<ExposedAddress> addresses) {
-        return addresses.stream()
-                .map(ExposedAddress::address)
-                .flatMap(
-                        each -> Stream.concat(Stream.of(each.prefix()), ipv6.map(range -> range.derive(each)).stream()))
+        return Ipv6Range.withDerived(addresses.stream().map(ExposedAddress::address), ipv6)
                 .map(IpPrefix::subnet)
                 .distinct()
                 .toList();
