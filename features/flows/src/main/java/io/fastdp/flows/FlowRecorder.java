@@ -184,7 +184,7 @@ public final class FlowRecorder implements AutoCloseable {
         loop.wake();
     }
 
-    /** Completes when a new container's connections can be told from those of its address's previous holder. */
+    /** Completes when a new container's connections can be distinguished from those of its address's previous holder. */
     public CompletionStage<?> admit(Attachment container) {
         long wait = leases.releasedAt(container.addresses()) + REUSE_DELAY.toMillis() - Interval.now();
         return wait <= 0

@@ -64,6 +64,8 @@ public enum HookPriority {
     ROUTED_RANGE_TRANSIT(AgentTable.ROUTED_RANGE, Layer.IP, -300, PREROUTING),
     /** The earliest priority that the kernel accepts for a NAT chain. */
     IPSEC_NAT(AgentTable.IPSEC, Layer.IP, -199, PREROUTING, INPUT, OUTPUT, POSTROUTING),
+    /** Before the NAT chains of other programs, because the first translation skips the remaining ones. */
+    FLOWS_PASSED(AgentTable.FLOWS, Layer.IP, -198, POSTROUTING),
     /** After the DNAT of other programs (-100). */
     GATEWAY_NAT(AgentTable.GATEWAY, Layer.IP, -90, PREROUTING),
     /** After DNAT, and before all filters. */
@@ -79,7 +81,7 @@ public enum HookPriority {
     /** After IPVS, so that the addresses of Services do not count as the node's. */
     POLICY_TO_NODE(AgentTable.POLICY, Layer.IP, 110, INPUT),
     /** After the filters and IPVS. */
-    FLOWS_PASSED(AgentTable.FLOWS, Layer.IP, 190, INPUT, FORWARD, OUTPUT),
+    FLOWS_TO_NODE(AgentTable.FLOWS, Layer.IP, 190, INPUT),
     /** After the host's filter and source NAT, so that the chain sees what the VXLAN socket would get. */
     VXLAN_SENDERS(AgentTable.VXLAN, Layer.IP, 200, INPUT),
     /** After the filters. A packet that a later chain drops never reaches the eBPF programs. */

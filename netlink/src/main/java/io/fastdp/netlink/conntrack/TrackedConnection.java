@@ -27,6 +27,9 @@ public record TrackedConnection(
     /** Its destination is translated. */
     public static final int DESTINATION_NAT = 32;
 
+    /** The kernel has decided whether to translate its source, and consults no further chain for that. */
+    public static final int SOURCE_NAT_DONE = 128;
+
     /** Whether all these bits are set. */
     public boolean has(int bits) {
         return (status & bits) == bits;

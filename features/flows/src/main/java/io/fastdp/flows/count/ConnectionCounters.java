@@ -182,7 +182,7 @@ public final class ConnectionCounters implements Closeable {
         private void maintain(Optional<TableContent> wanted) throws IOException {
             if (lastDump == 0 && wanted.isPresent()) {
                 long now = Interval.now();
-                table.replace(wanted.get()); // Nobody knows which counts of an older table were recorded.
+                table.replace(wanted.get()); // The counters of an older table have no baseline.
                 lastDump = now;
             }
             table.maintain(wanted);

@@ -35,9 +35,9 @@ import java.util.stream.Stream;
  * consists of source, destination, protocol and port. Pure.
  *
  * <pre>
- * chain forward-tried   a connection's first packet → goto tried; this chain precedes the filters
- * chain forward-passed  the same → goto passed; this chain follows the filters
- * chain input           the same → goto both, because every tunnel packet would pay for a second chain
+ * chain forward         a connection's first packet → goto tried; this chain precedes the filters
+ * chain postrouting     goto passed; as a NAT chain, it gets only first packets, and costs the others nothing
+ * chain input           a first packet → goto both, because every tunnel packet would pay for a second chain
  * chain tried           multicast, or TCP other than SYN → accept; goto tried-ZONE
  * chain tried-ZONE      a new key → jump admit-ZONE; count it in the set tried-ZONE; if that is full, count a miss
  * chain admit-ZONE      the source is within its quota and its rate → return; count a miss and accept
@@ -60,7 +60,7 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     private static final int SYN = 2;
     private static final int ACK = 16;
 
-    /** Outside clients have sets of their own, so that they cannot crowd out the containers. */
+    /** Sources outside the containers' ranges have sets of their own, so that they cannot crowd out the containers. */
     enum Zone {
         INNER4(IpVersion.IPV4, true),
         INNER6(IpVersion.IPV6, true),
@@ -102,34 +102,44 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
         }
     }
 
-    /** The table of the family {@code inet}. IPVS forwards through the output hook, whose chains other hosts are spared. */
+    /** The table of the family {@code inet}. IPVS forwards through the output hook, whose chain other hosts are spared. */
     TableContent tracked(boolean hasIpvs) {
-        TableContent table = counting(List.of(Zone.values()), NftFamily.INET);
-        for (String stage : List.of(TRIED, PASSED)) {
-            List<NftRule> rules = exclusions();
-            for (Zone zone : Zone.values()) {
-                NftRule.Builder rule = of(zone, NftFamily.INET);
-                rules.add((zone.isInner ? rule.incomingIs(bridge) : rule.outgoingIs(bridge)).goTo(zone.named(stage)));
-                // The output hook has no incoming device.
-                networks.stream()
-                        .filter(each -> hasIpvs && zone.isInner && IpVersion.of(each.address()) == zone.version)
-                        .forEach(each -> rules.add(
-                                of(zone, NftFamily.INET).sourceIn(each).goTo(zone.named(stage))));
-            }
-            HookPriority priority = stage.equals(TRIED) ? HookPriority.FLOWS_TRIED : HookPriority.FLOWS_PASSED;
-            table.chain(NftChain.of(stage), rules)
-                    .chain(
-                            priority.chain(NftHook.FORWARD, "forward-" + stage),
-                            List.of(firstPacket().goTo(stage)));
-            if (hasIpvs) {
-                table.chain(
-                        priority.chain(NftHook.OUTPUT, "output-" + stage),
-                        List.of(firstPacket().sourceIsNotLocal().goTo(stage)));
+        TableContent table = counting(List.of(Zone.values()), NftFamily.INET)
+                .chain(NftChain.of(TRIED), selectZone(TRIED))
+                .chain(NftChain.of(PASSED), selectZone(PASSED))
+                .chain(
+                        HookPriority.FLOWS_TRIED.chain(NftHook.FORWARD),
+                        List.of(firstPacketBeforeNat().goTo(TRIED)))
+                .natChain(
+                        HookPriority.FLOWS_PASSED.chain(NftHook.POSTROUTING),
+                        List.of(firstPacket().goTo(PASSED)))
+                .chain(
+                        HookPriority.FLOWS_TO_NODE.chain(NftHook.INPUT),
+                        List.of(firstPacket().incomingIs(bridge).goTo(BOTH)));
+        if (hasIpvs) {
+            table.chain(
+                    HookPriority.FLOWS_TRIED.chain(NftHook.OUTPUT),
+                    List.of(firstPacketBeforeNat().sourceIsNotLocal().goTo(TRIED)));
+        }
+        return table;
+    }
+
+    /** The source address alone selects the zone, because the hooks output and postrouting may lack an incoming device. */
+    private List<NftRule> selectZone(String stage) {
+        List<NftRule> rules = exclusions();
+        for (IpPrefix network : networks) {
+            Zone zone = network.isIpv6() ? Zone.INNER6 : Zone.INNER4;
+            rules.add(of(zone, NftFamily.INET).sourceIn(network).goTo(zone.named(stage)));
+        }
+        for (Zone zone : List.of(Zone.OUTER4, Zone.OUTER6)) {
+            if (stage.equals(TRIED)) {
+                rules.add(of(zone, NftFamily.INET).incomingIs(bridge).goTo(zone.named(stage)));
+                rules.add(of(zone, NftFamily.INET).outgoingIs(bridge).goTo(zone.named(stage)));
+            } else {
+                rules.add(of(zone, NftFamily.INET).goTo(zone.named(stage)));
             }
         }
-        return table.chain(
-                HookPriority.FLOWS_PASSED.chain(NftHook.INPUT),
-                List.of(firstPacket().incomingIs(bridge).goTo(BOTH)));
+        return rules;
     }
 
     /** The table of the family {@code bridge}, for packets that bypass conntrack. Only TCP marks its first packet itself. */
@@ -216,6 +226,14 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     /** {@code ct state new} would also match every further datagram until a reply comes. */
     private static NftRule.Builder firstPacket() {
         return NftRule.builder().hasNoBit(PacketField.CONNECTION_STATUS, FieldValue.u32(TrackedConnection.CONFIRMED));
+    }
+
+    /** A connection that a conntrack helper has translated skips the NAT chains, so it would look blocked. */
+    private static NftRule.Builder firstPacketBeforeNat() {
+        return NftRule.builder()
+                .hasNoBit(
+                        PacketField.CONNECTION_STATUS,
+                        FieldValue.u32(TrackedConnection.CONFIRMED | TrackedConnection.SOURCE_NAT_DONE));
     }
 
     private static NftRule.Builder tcp() {

@@ -137,6 +137,35 @@ class FlowHistoryFaultsIT {
     }
 
     @Test
+    void masqueradedAndRoutedConnectionsHaveTheirOutcomes() throws IOException {
+        Node outside = lab.node(2);
+        node.enableForwarding();
+        node.fastdp("expose", "10.40.0.1/12").orFail();
+        node.run(
+                        "nft",
+                        "table ip own { chain out { type nat hook postrouting priority 100; ip saddr 10.32.0.0/12 oifname eth0 masquerade; }; }")
+                .orFail();
+        web.run("ip", "route", "replace", "default", "via", "10.40.0.1").orFail();
+        web.run("ping", "-c1", outside.address()).orFail();
+        outside.run("ip", "route", "add", "10.32.0.0/12", "via", node.address()).orFail();
+        outside.run("ping", "-c1", web.address()).orFail();
+        node.run("nft", "table ip own { chain forward { type filter hook forward priority 500; policy drop; }; }")
+                .orFail();
+        assertThat(outside.run("ping", "-c1", "-W1", web.address()).succeeded()).isFalse();
+
+        assertThat(listed())
+                .isEqualTo(Map.of(
+                        ROW,
+                        3L,
+                        "web " + outside.address() + " icmp allowed",
+                        1L,
+                        outside.address() + " web icmp allowed",
+                        1L,
+                        outside.address() + " web icmp blocked",
+                        1L));
+    }
+
+    @Test
     void damagedFileAndFlushedTableAreStated() throws IOException {
         agent.stop();
         Lab.shell("truncate -s 50 " + file + "*").orFail();
