@@ -9,9 +9,11 @@ import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.flows.report.NodeExport;
 import io.fastdp.netlink.IoReason;
@@ -75,7 +77,11 @@ record HistorySource(AgentClient agent, Arguments options, InputStream standardI
     }
 
     private AgentReport report() throws IOException {
-        return JsonField.parse(agent.get("/report?tables=false").body().getBytes(UTF_8))
-                .asLenient(AgentReport.class);
+        HttpReply reply = agent.get(ReportReader.PATH);
+        if (!reply.isSuccess()) {
+            throw new IOException(
+                    "the agent's report is unavailable: " + reply.body().strip());
+        }
+        return JsonField.parse(reply.body().getBytes(UTF_8)).asLenient(AgentReport.class);
     }
 }

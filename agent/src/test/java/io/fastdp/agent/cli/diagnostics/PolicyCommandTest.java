@@ -74,7 +74,10 @@ class PolicyCommandTest {
                 "shop");
 
         assertThat(status).isEqualTo(1);
-        assertThat(agent.err()).isEqualTo("fastdp: skipped objects that are not a NetworkPolicy: Service web\n");
+        assertThat(agent.err().lines())
+                .containsExactly(
+                        "fastdp: skipped objects that are not a NetworkPolicy: Service web",
+                        "fastdp: the flow history was not used: the agent's report is unavailable: 404 page not found");
         assertThat(agent.forms().get(0)).contains("\"name\":\"a\"", "\"namespace\":\"shop\"");
     }
 
