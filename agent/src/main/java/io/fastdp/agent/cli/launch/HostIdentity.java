@@ -1,14 +1,14 @@
 package io.fastdp.agent.cli.launch;
 
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /** Reads this host's identity: its machine id files, host name and MAC addresses. */
@@ -27,16 +27,12 @@ public final class HostIdentity implements IdentityFiles {
         return Files.isDirectory(Path.of(path));
     }
 
-    /** Returns the MAC address of an interface in this network namespace. */
+    /** Returns the MAC address of an interface in this network namespace. The JDK would omit one without an IP address. */
     public Optional<String> macOf(String device) {
-        try {
-            NetworkInterface found = NetworkInterface.getByName(device);
-            byte[] mac = found == null ? null : found.getHardwareAddress();
-            return mac == null
-                    ? Optional.empty()
-                    : Optional.of(HexFormat.ofDelimiter(":").formatHex(mac));
-        } catch (SocketException e) {
-            return Optional.empty();
+        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+            return route.links().get(device).map(link -> link.mac().toString());
+        } catch (NetlinkException e) {
+            return Optional.empty(); // The caller fails with this error as soon as it needs the kernel.
         }
     }
 

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.primitives.Bytes;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.FrameBatch;
 import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.tests.lab.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,9 +42,9 @@ public final class PayloadWatch implements AutoCloseable {
     }
 
     public static PayloadWatch on(Node node, byte[] payload) {
-        try {
+        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
             String port = node.underlayPort();
-            LinkIndex link = new LinkIndex(NetworkInterface.getByName(port).getIndex());
+            LinkIndex link = route.links().get(port).orElseThrow().index();
             return new PayloadWatch(FrameSocket.openForHost(link, port, BUFFER), payload);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
