@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.controller.config.ListenAddress;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -27,7 +29,11 @@ import java.util.stream.Collectors;
  * output.
  */
 public final class ScriptedAgent implements AutoCloseable {
-    private record Answer(int status, String body) {}
+    private record Answer(int status, String body, Duration delay) {
+        Answer(int status, String body) {
+            this(status, body, Duration.ZERO);
+        }
+    }
 
     private static final Answer SILENCE = new Answer(0, "");
     private static final Answer HANG_UP = new Answer(1, "");
@@ -52,6 +58,11 @@ public final class ScriptedAgent implements AutoCloseable {
     /** The next answer to this question; the last one told is repeated. What was not told is answered by 404. */
     public ScriptedAgent on(String question, int status, String body) {
         return add(question, new Answer(status, body));
+    }
+
+    /** Answers with the status 200 after a delay. */
+    public ScriptedAgent slowOn(String question, Duration delay, String body) {
+        return add(question, new Answer(200, body, delay));
     }
 
     /** Never answers this. */
@@ -129,6 +140,7 @@ public final class ScriptedAgent implements AutoCloseable {
             }
             asked.add(question);
             Answer answer = next(question);
+            Uninterruptibles.sleepUninterruptibly(answer.delay);
             if (answer.equals(SILENCE)) {
                 client.getInputStream().read(); // until the other side gives up
             } else if (!answer.equals(HANG_UP)) {

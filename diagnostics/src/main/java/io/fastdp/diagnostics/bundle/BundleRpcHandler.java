@@ -76,7 +76,7 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
     private Response create(boolean anonymous) throws IOException, InterruptedException {
         discard();
         List<String> command = new ArrayList<>(program());
-        command.addAll(List.of("bundle", "--db-prefix=" + dbPrefix));
+        command.addAll(List.of("bundle", "--db-prefix=" + dbPrefix, "--timeout=" + TIMEOUT_SECONDS + "s"));
         if (anonymous) {
             command.add("--anonymous");
         }

@@ -6,6 +6,7 @@ import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
 import io.fastdp.agent.cli.client.PeerRpcClient;
+import io.fastdp.agent.cli.client.ResponseTimeout;
 import io.fastdp.agent.cli.datapath.DatapathCommand;
 import io.fastdp.agent.cli.launch.HostIdentity;
 import io.fastdp.agent.cli.launch.LaunchVariable;
@@ -25,6 +26,7 @@ import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.bundle.BundlePart;
 import io.fastdp.diagnostics.bundle.HostBundleParts;
 import io.fastdp.diagnostics.bundle.SupportBundle;
+import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.kubernetes.api.AgentPod;
@@ -51,8 +53,11 @@ import java.util.Optional;
  * one thread.
  */
 public final class BundleCommand {
-    private static final Duration PART_TIMEOUT = Duration.ofSeconds(6);
-    private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The part of the timeout that is reserved for starting the command and writing the archive. */
+    private static final Duration RESERVE = Duration.ofSeconds(10);
+
     private static final Map<String, String> PAGES = Map.of(
             "status.txt", "/status",
             "connections.txt", "/status/connections",
@@ -85,6 +90,7 @@ public final class BundleCommand {
                         && options.option(Option.BUNDLE_NODE).isPresent())) {
             throw options.misuse();
         }
+        Duration collection = timeout(options).minus(RESERVE);
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         String baseName = "fastdp-bundle-" + now.toString().replace(":", "");
         if (options.option(Option.BUNDLE_NODE).isPresent()) {
@@ -94,10 +100,20 @@ public final class BundleCommand {
         String name = options.words().isEmpty()
                 ? baseName + ".tar.gz"
                 : options.words().get(0);
-        int status = new OutputFile(name, console).writeWhole(out -> write(out, options, now));
+        int status = new OutputFile(name, console).writeWhole(out -> write(out, options, now, collection));
         return options.has(Option.ALL_NODES)
                 ? Math.max(status, bundleOtherNodes(options, List.of(), baseName))
                 : status;
+    }
+
+    private static Duration timeout(Arguments options) throws UsageException {
+        Duration timeout = ResponseTimeout.parseDuration(Option.BUNDLE_TIMEOUT, options.option(Option.BUNDLE_TIMEOUT))
+                .orElse(DEFAULT_TIMEOUT);
+        if (timeout.compareTo(DEFAULT_TIMEOUT) < 0) {
+            throw new UsageException("fastdp: --timeout must be at least " + DEFAULT_TIMEOUT.toSeconds()
+                    + "s, which a bundle may need if the agent hangs");
+        }
+        return timeout;
     }
 
     private int bundleOtherNodes(Arguments options, List<String> nodes, String baseName) throws IOException {
@@ -109,9 +125,11 @@ public final class BundleCommand {
                                 : options.words().get(0));
     }
 
-    private void write(OutputStream out, Arguments options, Instant now) throws IOException {
+    private void write(OutputStream out, Arguments options, Instant now, Duration collection) throws IOException {
         SupportBundle bundle = new SupportBundle(
-                PART_TIMEOUT, TOTAL_TIMEOUT, line -> console.err().println(line));
+                collection.multipliedBy(3).dividedBy(10),
+                collection,
+                line -> console.err().println(line));
         bundle.redactSecretsOf(HostBundleParts.secretSettings(cniFolder));
         bundle.redactSecretsOf(HostBundleParts.secretSettings(cniFolderOfNode()));
         bundle.redact(secrets());
@@ -172,7 +190,7 @@ public final class BundleCommand {
         parts.add(new BundlePart(
                 "agent/report.json",
                 timeout -> page(isLargeCluster(timeout) ? ReportReader.PATH : "/report", timeout)));
-        parts.add(new BundlePart("findings.txt", timeout -> findings(options.option(Option.DB_PREFIX))));
+        parts.add(new BundlePart("findings.txt", timeout -> findings(options.option(Option.DB_PREFIX), timeout)));
         parts.add(new BundlePart("events.txt", timeout -> events(options.option(Option.DB_PREFIX), LogLevel.DEBUG)));
         parts.addAll(HostBundleParts.service(
                 cniFolderOfNode(), timeout -> events(options.option(Option.DB_PREFIX), LogLevel.INFO), pod()));
@@ -284,9 +302,12 @@ public final class BundleCommand {
     }
 
     /** Runs the doctor on this node only, since other nodes have their own bundles. */
-    private String findings(Optional<String> prefix) throws IOException, UsageException {
+    private String findings(Optional<String> prefix, Duration timeout) throws IOException, UsageException {
         List<String> words = new ArrayList<>(List.of(Option.LOCAL.toString()));
         prefix.ifPresent(given -> words.add(Option.DB_PREFIX + "=" + given));
+        if (new DoctorTimeout(timeout).isLongerThan(DoctorTimeout.DEFAULT)) {
+            words.add(Option.DOCTOR_TIMEOUT + "=" + timeout.toSeconds() + "s");
+        }
         return outputOf(console ->
                 new DoctorCommand(environment, agent.address(), console, false).run(words) <= Console.FAILED);
     }

@@ -110,7 +110,7 @@ public final class DiagnosticsHelp {
                     .text("""
                             Writes this node's diagnostic data to one `tar.gz` file, which you can attach to a bug
                             report. Passwords, keys, certificates and tokens are left out. The command takes at most 30
-                            seconds, and also works if the agent hangs or is not running.""")
+                            seconds by default, and also works if the agent hangs or is not running.""")
                     .text("In a network of more than 100 nodes, it omits the tables of peers, MAC addresses and flows.")
                     .argument("FILE", """
                             The file to write, or `-` for standard output. Default: `fastdp-bundle-TIME.tar.gz` in the

@@ -101,7 +101,9 @@ public enum Command {
             Option.JSON,
             Option.EXPORT,
             Option.HISTORY),
-    BUNDLE("[%] [%] [% NODE | %] [FILE]", Option.ANONYMOUS, Option.DB_PREFIX, Option.BUNDLE_NODE, Option.ALL_NODES),
+    BUNDLE(
+            "[%] [%] [% TIME] [% NODE | %] [FILE]",
+            Option.ANONYMOUS, Option.DB_PREFIX, Option.BUNDLE_TIMEOUT, Option.BUNDLE_NODE, Option.ALL_NODES),
     DATAPATH(
             form("list"),
             form("show [DATAPATH]"),

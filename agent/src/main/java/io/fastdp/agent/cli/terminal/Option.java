@@ -97,6 +97,8 @@ public enum Option {
     ANONYMOUS("--anonymous", """
             Replace addresses and names with aliases. The same address or name always gets the same alias within the
             file."""),
+    BUNDLE_TIMEOUT("--timeout TIME", """
+            Allow more than 30 seconds, such as `2m` on an overloaded node. Other nodes always get 40 seconds."""),
     BUNDLE_NODE("--node NODE", """
             Collect the data of another node instead. This works only if the nodes have a password."""),
     ALL_NODES("--all", """

@@ -11,12 +11,14 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +101,20 @@ class BundleCommandTest {
         String all = bundle(Path.of("/net.d"), Map.of("HOST_ROOT", folder.toString()));
 
         assertThat(all).contains("{\"type\": \"portmap\"}", "said <redacted>").doesNotContain(TOKEN);
+    }
+
+    @Test
+    @Tag("slow")
+    void longerTimeoutWaitsForASlowAgent() throws Exception {
+        agent.slowOn("GET /metrics", Duration.ofSeconds(7), "late metrics");
+
+        assertThat(bundle(folder, Map.of(), "--timeout=2m")).contains("late metrics");
+    }
+
+    @Test
+    void timeoutBelowTheDefaultIsRefused() {
+        assertThat(agent.run("bundle --timeout=5s -")).isOne();
+        assertThat(agent.err()).contains("--timeout must be at least 30s");
     }
 
     @Test

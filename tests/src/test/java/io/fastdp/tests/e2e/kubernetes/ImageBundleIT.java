@@ -79,7 +79,9 @@ class ImageBundleIT {
                         Lab.COMMAND_LIMIT,
                         agent::log,
                         () -> Files.exists(host.resolve("etc/cni/net.d/10-weave.conflist")));
-                container.exec("fastdp", "bundle", "/weavedb/report.tar.gz").orFail();
+                container
+                        .exec("fastdp", "bundle", "--timeout=2m", "/weavedb/report.tar.gz")
+                        .orFail();
             }
         }
         return new BundleArchive(host.resolve("var/lib/weave/report.tar.gz"));
