@@ -6,7 +6,6 @@ import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
 import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
 
 import com.google.common.base.Ascii;
-import com.google.common.collect.Lists;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
@@ -36,11 +35,12 @@ import java.util.stream.Stream;
  *
  * <pre>
  * chain forward         a connection's first packet → goto tried; this chain precedes the filters
- * chain postrouting     goto passed; as a NAT chain, it gets only first packets, and costs the others nothing
+ * chain postrouting     the rules of passed; as a NAT chain, it gets only first packets, and costs the others nothing
  * chain input           a first packet → goto both, because every tunnel packet would pay for a second chain
  * chain tried           multicast, or TCP other than SYN → accept; goto tried-ZONE
  * chain tried-ZONE      a new key → jump admit-ZONE; count it in the set tried-ZONE; if that is full, count a miss
  * chain admit-ZONE      the source is within its quota and its rate → return; count a miss and accept
+ * chain passed          like tried, with goto passed-ZONE
  * chain passed-ZONE     a key that was not admitted → accept; count it in the set passed-ZONE
  * </pre>
  *
@@ -75,6 +75,10 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
             this.isInner = isInner;
         }
 
+        private static Zone of(IpPrefix network) {
+            return network.isIpv6() ? INNER6 : INNER4;
+        }
+
         int size() {
             return isInner ? 16_384 : 4096;
         }
@@ -97,6 +101,10 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
             return NftSet.of(named(stage), address, address, FieldType.PROTOCOL, FieldType.PORT);
         }
 
+        private String withPort(String stage) {
+            return named(stage) + "-port";
+        }
+
         private String named(String prefix) {
             return prefix + "-" + Ascii.toLowerCase(name());
         }
@@ -110,9 +118,7 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                 .chain(
                         HookPriority.FLOWS_TRIED.chain(NftHook.FORWARD),
                         List.of(firstPacketBeforeNat().goTo(TRIED)))
-                .natChain(
-                        HookPriority.FLOWS_PASSED.chain(NftHook.POSTROUTING),
-                        List.of(firstPacket().goTo(PASSED)))
+                .natChain(HookPriority.FLOWS_PASSED.chain(NftHook.POSTROUTING), selectZone(PASSED))
                 .chain(
                         HookPriority.FLOWS_TO_NODE.chain(NftHook.INPUT),
                         List.of(firstPacket().incomingIs(bridge).goTo(BOTH)));
@@ -126,11 +132,15 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
 
     /** The source address alone selects the zone, because the hooks output and postrouting may lack an incoming device. */
     private List<NftRule> selectZone(String stage) {
-        List<NftRule> rules = exclusions();
-        for (IpPrefix network : networks) {
-            Zone zone = network.isIpv6() ? Zone.INNER6 : Zone.INNER4;
-            rules.add(of(zone, NftFamily.INET).sourceIn(network).goTo(zone.named(stage)));
-        }
+        List<NftRule> rules = new ArrayList<>();
+        // The commonest case skips some rules and a chain.
+        networks.forEach(each ->
+                rules.add(opensTcp(of(Zone.of(each), NftFamily.INET).sourceIn(each))
+                        .goTo(Zone.of(each).withPort(stage))));
+        rules.addAll(exclusions());
+        networks.forEach(each -> rules.add(of(Zone.of(each), NftFamily.INET)
+                .sourceIn(each)
+                .goTo(Zone.of(each).named(stage))));
         for (Zone zone : List.of(Zone.OUTER4, Zone.OUTER6)) {
             if (stage.equals(TRIED)) {
                 rules.add(of(zone, NftFamily.INET).incomingIs(bridge).goTo(zone.named(stage)));
@@ -154,7 +164,7 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                             .map(zone -> of(zone, NftFamily.BRIDGE).goTo(zone.named(stage)))
                             .toList());
         }
-        NftRule opens = tcp().masked(TCP_FLAGS, u8(SYN | ACK), u8(SYN))
+        NftRule opens = opensTcp(NftRule.builder())
                 .incomingWithPrefix(DeviceNames.PORT_PREFIX)
                 .goTo(BOTH);
         return table.chain(HookPriority.FLOWS_ON_BRIDGE.chain(NftHook.FORWARD), List.of(opens));
@@ -162,11 +172,13 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
 
     /** Conntrack also picks up TCP connections in mid-stream, in either direction. */
     private static List<NftRule> exclusions() {
-        return Lists.newArrayList(
+        return List.of(
                 NftRule.builder()
                         .isBetween(PacketField.PACKET_TYPE, u8(1), u8(2))
                         .accept(),
-                tcp().isNot(TCP_FLAGS.and(u8(SYN | ACK)), u8(SYN)).accept());
+                tcp(NftRule.builder())
+                        .isNot(TCP_FLAGS.and(u8(SYN | ACK)), u8(SYN))
+                        .accept());
     }
 
     private TableContent counting(List<Zone> zones, NftFamily family) {
@@ -181,7 +193,7 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                     .set(zone.passed(), (to, set) -> to.addExpiringSet(set, TIMEOUT, 2 * zone.size()));
             addAdmission(zone, family, table);
             for (String stage : List.of(TRIED, PASSED)) {
-                String withPort = zone.named(stage) + "-port";
+                String withPort = zone.withPort(stage);
                 List<NftRule> rules = new ArrayList<>();
                 Stream.of(Protocol.values())
                         .forEach(each -> rules.add(NftRule.builder()
@@ -236,8 +248,12 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                         FieldValue.u32(TrackedConnection.CONFIRMED | TrackedConnection.SOURCE_NAT_DONE));
     }
 
-    private static NftRule.Builder tcp() {
-        return NftRule.builder().is(PROTOCOL, u8(Protocol.TCP.number()));
+    private static NftRule.Builder opensTcp(NftRule.Builder rule) {
+        return tcp(rule).masked(TCP_FLAGS, u8(SYN | ACK), u8(SYN));
+    }
+
+    private static NftRule.Builder tcp(NftRule.Builder rule) {
+        return rule.is(PROTOCOL, u8(Protocol.TCP.number()));
     }
 
     private static NftRule.Builder of(Zone zone, NftFamily family) {
