@@ -20,7 +20,8 @@ class CommandTest {
     @Test
     void usageLinesPlaceOptionsAndShowTheirDefaults() {
         assertThat(Command.BUNDLE.usageLines())
-                .containsExactly("bundle [--anonymous] [--db-prefix /weavedb/weave] [--node NODE | --all] [FILE]");
+                .containsExactly(
+                        "bundle [--anonymous] [--db-prefix /weavedb/weave] [--timeout TIME] [--node NODE | --all] [FILE]");
         assertThat(Command.PRIME.usageLines()).containsExactly("prime [--timeout TIME]");
     }
 
