@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.client;
 
+import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import java.time.Duration;
@@ -65,6 +66,21 @@ public record ResponseTimeout(Optional<Duration> limit, Duration noticeDelay, Ru
                     "fastdp: " + option + " is \"" + text.get() + "\": not a time such as 30s or 1m30s");
         }
         return Optional.of(time);
+    }
+
+    /**
+     * Parses an option that can only extend a timeout.
+     *
+     * @param minimum also the default
+     * @param reason completes the message that refuses a shorter time
+     */
+    public static Duration atLeast(Duration minimum, Option option, Arguments options, String reason)
+            throws UsageException {
+        Duration timeout = parseDuration(option, options.option(option)).orElse(minimum);
+        if (timeout.compareTo(minimum) < 0) {
+            throw new UsageException("fastdp: " + option + " must be at least " + minimum.toSeconds() + "s, " + reason);
+        }
+        return timeout;
     }
 
     private static long number(Matcher read, int group) {

@@ -90,7 +90,9 @@ public final class BundleCommand {
                         && options.option(Option.BUNDLE_NODE).isPresent())) {
             throw options.misuse();
         }
-        Duration collection = timeout(options).minus(RESERVE);
+        Duration collection = ResponseTimeout.atLeast(
+                        DEFAULT_TIMEOUT, Option.BUNDLE_TIMEOUT, options, "which a bundle may need if the agent hangs")
+                .minus(RESERVE);
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         String baseName = "fastdp-bundle-" + now.toString().replace(":", "");
         if (options.option(Option.BUNDLE_NODE).isPresent()) {
@@ -104,16 +106,6 @@ public final class BundleCommand {
         return options.has(Option.ALL_NODES)
                 ? Math.max(status, bundleOtherNodes(options, List.of(), baseName))
                 : status;
-    }
-
-    private static Duration timeout(Arguments options) throws UsageException {
-        Duration timeout = ResponseTimeout.parseDuration(Option.BUNDLE_TIMEOUT, options.option(Option.BUNDLE_TIMEOUT))
-                .orElse(DEFAULT_TIMEOUT);
-        if (timeout.compareTo(DEFAULT_TIMEOUT) < 0) {
-            throw new UsageException("fastdp: --timeout must be at least " + DEFAULT_TIMEOUT.toSeconds()
-                    + "s, which a bundle may need if the agent hangs");
-        }
-        return timeout;
     }
 
     private int bundleOtherNodes(Arguments options, List<String> nodes, String baseName) throws IOException {

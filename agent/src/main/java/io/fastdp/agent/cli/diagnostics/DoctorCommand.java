@@ -128,15 +128,11 @@ public final class DoctorCommand {
     }
 
     private static DoctorTimeout timeout(Arguments options) throws UsageException {
-        DoctorTimeout timeout = ResponseTimeout.parseDuration(
-                        Option.DOCTOR_TIMEOUT, options.option(Option.DOCTOR_TIMEOUT))
-                .map(DoctorTimeout::new)
-                .orElse(DoctorTimeout.DEFAULT);
-        if (DoctorTimeout.DEFAULT.isLongerThan(timeout)) {
-            throw new UsageException("fastdp: --timeout must be at least "
-                    + DoctorTimeout.DEFAULT.total().toSeconds() + "s, which the checks may need on an idle node");
-        }
-        return timeout;
+        return new DoctorTimeout(ResponseTimeout.atLeast(
+                DoctorTimeout.DEFAULT.total(),
+                Option.DOCTOR_TIMEOUT,
+                options,
+                "which the checks may need on an idle node"));
     }
 
     /** The result of one run. */
