@@ -28,11 +28,9 @@ public final class HostIdentity implements IdentityFiles {
     }
 
     /** Returns the MAC address of an interface in this network namespace. The JDK would omit one without an IP address. */
-    public Optional<String> macOf(String device) {
+    public Optional<String> macOf(String device) throws NetlinkException {
         try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
             return route.links().get(device).map(link -> link.mac().toString());
-        } catch (NetlinkException e) {
-            return Optional.empty(); // The caller fails with this error as soon as it needs the kernel.
         }
     }
 

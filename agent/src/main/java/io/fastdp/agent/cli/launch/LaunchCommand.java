@@ -8,6 +8,7 @@ import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.mesh.Mesh;
+import io.fastdp.netlink.NetlinkException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -162,8 +163,14 @@ public final class LaunchCommand {
             return given.get();
         }
         HostIdentity host = new HostIdentity();
-        return new PeerNameDerivation(host, values.text(LaunchFlag.HOST_ROOT), values.text(LaunchFlag.DB_PREFIX))
-                .derive(host.macOf(values.text(LaunchFlag.WEAVE_BRIDGE)), new SecureRandom());
+        String bridge = values.text(LaunchFlag.WEAVE_BRIDGE);
+        try {
+            return new PeerNameDerivation(host, values.text(LaunchFlag.HOST_ROOT), values.text(LaunchFlag.DB_PREFIX))
+                    .derive(host.macOf(bridge), new SecureRandom());
+        } catch (NetlinkException e) {
+            throw FlagException.fatal("cannot look up the bridge " + bridge + ", whose MAC address is the peer's name: "
+                    + e.getMessage());
+        }
     }
 
     private void printError(FlagException e) {

@@ -87,7 +87,8 @@ public final class HandBackCommand {
                                     : reply.body().strip());
         }
         String bridge = read.value(Option.STOPPED_BRIDGE);
-        Optional<String> name = read.option(Option.PEER_NAME).or(() -> new HostIdentity().macOf(bridge));
+        Optional<String> given = read.option(Option.PEER_NAME);
+        Optional<String> name = given.isPresent() ? given : new HostIdentity().macOf(bridge);
         if (name.isEmpty()) {
             return console.failed(
                     "there is no bridge \"" + bridge + "\", whose MAC address is the peer's name: give --name, and"
