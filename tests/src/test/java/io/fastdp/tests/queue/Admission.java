@@ -25,6 +25,26 @@ record Admission(List<Integer> processors, int mostLabs) {
      */
     record Place(LabKernel kernel, OptionalInt processor, boolean isExclusive) {}
 
+    /** The kinds of lab, in the order in which they are offered a place. */
+    enum Priority {
+        /** A guest goes first, because it cannot run everywhere. */
+        GUEST,
+        /** Labs on the host's kernel fill the gaps. */
+        HOST,
+        /**
+         * A guest with Kubernetes makes hardly any progress on half a processor. It goes last, because builds, static
+         * checks and labs on the host's kernel use all processors.
+         */
+        KUBERNETES_GUEST;
+
+        static Priority of(LabKernel kernel, Set<Need> needs) {
+            if (kernel == LabKernel.HOST) {
+                return HOST;
+            }
+            return needs.contains(Need.KUBERNETES) ? KUBERNETES_GUEST : GUEST;
+        }
+    }
+
     /** Whether there is room for another lab, given the spare share of processor time in the last so many seconds. */
     boolean hasRoom(int running, IntToDoubleFunction spareShare) {
         return running < mostLabs
@@ -41,11 +61,14 @@ record Admission(List<Integer> processors, int mostLabs) {
      * Returns a place for a lab with this kernel.
      *
      * @param mayShare whether it may join other guests on their processor. QEMU never does, and neither does a guest with
-     *     Kubernetes, which makes hardly any progress on half a processor
+     *     Kubernetes, which also waits until there is a processor for every lab
      */
     Optional<Place> place(LabKernel kernel, Set<Need> needs, List<Place> running, boolean mayShare) {
         if (kernel == LabKernel.HOST) {
             return Optional.of(new Place(kernel, OptionalInt.empty(), false));
+        }
+        if (needs.contains(Need.KUBERNETES) && running.size() >= processors.size()) {
+            return Optional.empty();
         }
         boolean isExclusive = kernel == LabKernel.QEMU || kernel == LabKernel.NEWEST || needs.contains(Need.KUBERNETES);
         int mostOthers = mayShare && !isExclusive ? 1 : 0;

@@ -55,6 +55,20 @@ class AdmissionTest {
         assertThat(admission.place(LabKernel.UML, Set.of(), running, true)).contains(on(5, LabKernel.UML));
     }
 
+    @Test
+    void guestWithKubernetesWaitsForLabsOnTheHostKernel() {
+        Set<Need> kubernetes = Set.of(Need.KUBERNETES);
+        Place host = new Place(LabKernel.HOST, OptionalInt.empty(), false);
+
+        assertThat(Admission.Priority.of(LabKernel.HOST, kubernetes))
+                .isGreaterThan(Admission.Priority.of(LabKernel.UML, Set.of()))
+                .isLessThan(Admission.Priority.of(LabKernel.UML, kubernetes));
+        assertThat(admission.place(LabKernel.UML, kubernetes, List.of(host, host), true))
+                .isEmpty();
+        assertThat(admission.place(LabKernel.UML, kubernetes, List.of(host), true))
+                .isPresent();
+    }
+
     private static Place on(int processor, LabKernel kernel) {
         return new Place(kernel, OptionalInt.of(processor), kernel == LabKernel.QEMU);
     }

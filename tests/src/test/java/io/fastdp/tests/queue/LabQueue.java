@@ -1,7 +1,6 @@
 package io.fastdp.tests.queue;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -93,10 +92,9 @@ final class LabQueue {
 
     private boolean startNext(boolean mayShare) throws IOException {
         List<Admission.Place> taken = labs.stream().map(RunningLab::place).toList();
-        // A guest goes first, because it cannot run everywhere. Labs on the host's kernel fill the gaps.
         List<Unit> ready = waiting.stream()
                 .filter(provisions::areReadyFor)
-                .sorted(Comparator.comparing(unit -> provisions.kernel(unit) == LabKernel.HOST))
+                .sorted(Comparator.comparing(unit -> Admission.Priority.of(provisions.kernel(unit), unit.needs())))
                 .toList();
         for (Unit unit : ready) {
             Optional<Admission.Place> place = admission.place(provisions.kernel(unit), unit.needs(), taken, mayShare);
