@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * <pre>
  * chain output        udp → goto udp-packets; icmp → goto icmp-packets
  * chain udp-packets   rt ipsec exists → accept; the port is or was 6784 → goto cleartext
- * chain icmp-packets  an error that quotes a packet to port 6784 → goto cleartext
+ * chain icmp-packets  an error that quotes a packet to port 6784, or ESP in which that port is readable → goto cleartext
  * chain cleartext     to lo, vethwe-wg or a trusted subnet → accept; count and drop
  * </pre>
  *
@@ -52,6 +52,10 @@ final class CleartextRules {
     private static final String REFUSED = "refused";
     private static final int UDP = 17;
     private static final int ICMP_HEADER = 8;
+
+    /** The SPI, the sequence number, and the initialisation vector of AES-GCM. */
+    private static final int ESP_HEADER = 16;
+
     private static final FieldValue YES = u8(1);
     private static final PacketField ICMP_TYPE = PacketField.transport(0, 1);
 
@@ -142,7 +146,10 @@ final class CleartextRules {
             for (PacketField field : portFields) {
                 udp.add(protocol(UDP).is(field, be16(port)).goTo(CLEARTEXT));
             }
-            errorTypes().forEach(type -> icmp.add(quotingVxlan(type, port)));
+            for (int type : errorTypes()) {
+                icmp.add(quotingVxlan(type, UDP, 0, port));
+                icmp.add(quotingVxlan(type, EspTranslations.ESP, ESP_HEADER, port));
+            }
         }
         return new TableContent()
                 .counter(REFUSED)
@@ -165,12 +172,18 @@ final class CleartextRules {
         return version == IpVersion.IPV4 ? List.of(3, 5, 11, 12) : List.of(1, 2, 3, 4);
     }
 
-    /** If this host rejects a decrypted packet, its ICMP error carries the start of the frame back in cleartext. */
-    private NftRule quotingVxlan(int icmpType, int port) {
+    /**
+     * If this host rejects a decrypted packet, its ICMP error carries the start of the frame back in cleartext. So does an
+     * error about ESP that cannot be sent, because the ESP offload encrypts only after neighbour resolution.
+     *
+     * @param udpOffset where the UDP header starts in the payload of the quoted IP packet
+     */
+    private NftRule quotingVxlan(int icmpType, int protocol, int udpOffset, int port) {
+        int portOffset = ICMP_HEADER + version.headerLength() + udpOffset + Short.BYTES;
         return NftRule.builder()
                 .is(ICMP_TYPE, u8(icmpType))
-                .is(PacketField.transport(ICMP_HEADER + version.protocolOffset(), 1), u8(UDP))
-                .is(PacketField.transport(ICMP_HEADER + version.headerLength() + Short.BYTES, 2), be16(port))
+                .is(PacketField.transport(ICMP_HEADER + version.protocolOffset(), 1), u8(protocol))
+                .is(PacketField.transport(portOffset, 2), be16(port))
                 .goTo(CLEARTEXT);
     }
 

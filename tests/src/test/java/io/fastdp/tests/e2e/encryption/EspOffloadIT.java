@@ -16,6 +16,7 @@ import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.differential.Uplink;
+import io.fastdp.tests.lab.faults.HostChange;
 import io.fastdp.tests.lab.faults.UnloadedKernelModule;
 import io.fastdp.tests.lab.run.AlsoOnKernel;
 import io.fastdp.tests.lab.run.LabKernel;
@@ -212,6 +213,49 @@ class EspOffloadIT {
             agents.forEach(agent -> agent.awaitEstablished("fastdp", 1));
             lab.node(1).pod("left").awaitPing(lab.node(2).pod("right"), agents.get(1)::log);
             assertThat(agents.get(1).connections()).contains(alias);
+        }
+    }
+
+    /**
+     * The card still decrypts packets for the lost address. The host routes them back into IPsec, where they wait for a
+     * neighbour before their encryption, and answers them with "host unreachable".
+     */
+    @ParameterizedTest
+    @EnumSource(names = {"IPV4", "IPV6"})
+    @Thorough
+    void hostThatLosesItsAddressQuotesNoFrames(Lab.Underlay underlay) throws IOException {
+        byte[] text = TEXT.getBytes(US_ASCII);
+        try (NodePair pair = start(underlay, FLAG);
+                PayloadWatch wire = PayloadWatch.on(pair.cluster().node(2), text)) {
+            Node host = pair.cluster().node(2);
+            pair.left().awaitPing(pair.right(), pair.cluster()::logs);
+            pair.cluster().agents().forEach(Agent::kill);
+            pair.cluster()
+                    .node(1)
+                    .run("ip", "neighbour", "change", host.address(), "dev", "eth0", "nud", "permanent")
+                    .orFail();
+            host.run("sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
+                    .orFail();
+            HostChange.LOST_ADDRESS.make(host);
+
+            Supplier<String> counters = () -> host.run(
+                            "nft", "list counter", underlay == Lab.Underlay.IPV6 ? "ip6" : "ip", "fastdp-ipsec refused")
+                    .orFail()
+                    .output();
+            String before = counters.get();
+            Await.until("a dropped ICMP error", Lab.COMMAND_LIMIT, counters, () -> {
+                pair.left()
+                        .run(
+                                "bash",
+                                "-c",
+                                "echo \"$0\" >/dev/udp/$1/9",
+                                TEXT,
+                                pair.right().address())
+                        .orFail();
+                boolean isDropped = !counters.get().equals(before);
+                assertThat(wire.take()).isEmpty();
+                return isDropped;
+            });
         }
     }
 

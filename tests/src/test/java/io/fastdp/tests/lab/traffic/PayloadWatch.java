@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Searches the frames that a node sends to the lab's switch for some octets, whatever their encapsulation. It fails
@@ -28,6 +31,7 @@ public final class PayloadWatch implements AutoCloseable {
     private final FrameBatch batch = new FrameBatch(4);
     private final FrameSocket socket;
     private final byte[] payload;
+    private final Set<Packet> printed = new HashSet<>();
 
     /** The outermost header of a packet that has the payload. */
     public record Packet(int protocol, String source, String destination) {
@@ -51,7 +55,7 @@ public final class PayloadWatch implements AutoCloseable {
         }
     }
 
-    /** Returns the packets with the payload that were sent since the last call. */
+    /** Returns the packets with the payload that were sent since the last call. Prints the first of each kind. */
     public List<Packet> take() {
         List<Packet> found = new ArrayList<>();
         try {
@@ -60,7 +64,12 @@ public final class PayloadWatch implements AutoCloseable {
                     byte[] frame = new byte[batch.length(i)];
                     batch.memory().bytes().get(batch.offset(i), frame);
                     if (Bytes.indexOf(frame, payload) >= 0) {
-                        found.add(describe(frame));
+                        Packet packet = describe(frame);
+                        found.add(packet);
+                        if (printed.add(packet)) {
+                            System.out.println(
+                                    packet + " is readable: " + HexFormat.of().formatHex(frame));
+                        }
                     }
                 }
             }
