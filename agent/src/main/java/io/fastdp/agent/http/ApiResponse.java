@@ -82,6 +82,11 @@ record ApiResponse(int status, String contentType, String body, Optional<Rest> r
         return text(status, line + "\n");
     }
 
+    /** The response to a request whose work an executor has rejected. */
+    static ApiResponse rejected() {
+        return error(503, "the agent is shutting down or overloaded; try again later");
+    }
+
     static ApiResponse notFound() {
         return error(404, "404 page not found");
     }

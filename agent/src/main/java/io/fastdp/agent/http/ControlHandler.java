@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -276,6 +277,9 @@ final class ControlHandler {
     }
 
     private static ApiResponse failed(Throwable failure) {
+        if (Futures.cause(failure) instanceof RejectedExecutionException) {
+            return ApiResponse.rejected();
+        }
         if (Futures.cause(failure) instanceof AttachmentService.UnassignedException unassigned) {
             return ApiResponse.error(
                     400, (unassigned.wanted().isEmpty() ? "" : "Unable to claim: ") + Futures.message(failure));

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -146,7 +147,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             if (failure != null && Futures.cause(failure) instanceof CancellationException) {
                 return; // the client is gone
             }
-            ApiResponse outcome = response == null ? internalError(failure) : response;
+            ApiResponse outcome = response == null ? responseTo(failure) : response;
             onLoop(ctx, () -> send(ctx, work, outcome));
         });
     }
@@ -168,7 +169,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    private static ApiResponse internalError(Throwable failure) {
+    private static ApiResponse responseTo(Throwable failure) {
+        if (Futures.cause(failure) instanceof RejectedExecutionException) {
+            return ApiResponse.rejected();
+        }
         LOG.error("HTTP request failed", failure);
         return ApiResponse.error(500, "internal error: " + failure.getMessage());
     }

@@ -28,7 +28,7 @@ final class FakeAgentControl implements AgentControl {
     final FakeBridge bridge = new FakeBridge();
     volatile AgentStatus status = CapturedReport.status(1);
     final Set<String> joined = new HashSet<>();
-    boolean broken;
+    Optional<RuntimeException> statusFailure = Optional.empty();
     boolean left;
     volatile AgentCounters counters = AgentCounters.ZERO;
 
@@ -68,8 +68,8 @@ final class FakeAgentControl implements AgentControl {
 
     @Override
     public AgentStatus status() {
-        if (broken) {
-            throw new IllegalStateException("no status");
+        if (statusFailure.isPresent()) {
+            throw statusFailure.get();
         }
         return status;
     }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
@@ -164,14 +165,23 @@ class HttpConnectionTest {
     @Test
     void aPageThatFailsIsToldAndTheNextOneServed() {
         EmbeddedChannel channel = open();
-        agent.broken = true;
+        agent.statusFailure = Optional.of(new IllegalStateException("no status"));
 
         String failed = exchange(channel, "GET /status HTTP/1.1\r\nHost: x\r\n\r\n");
-        agent.broken = false;
+        agent.statusFailure = Optional.empty();
         String served = exchange(channel, "GET /status HTTP/1.1\r\nHost: x\r\n\r\n");
 
         assertThat(failed).startsWith("HTTP/1.1 500 ");
         assertThat(served).startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void aRequestDuringShutdownAsksForARetry() {
+        agent.statusFailure = Optional.of(new RejectedExecutionException());
+
+        assertThat(exchange(open(), "GET /status HTTP/1.1\r\nHost: x\r\n\r\n"))
+                .startsWith("HTTP/1.1 503 ")
+                .contains("try again later");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.fastdp.controller.device.BridgeException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -26,9 +27,12 @@ final class CniFutures {
                 stage.toCompletableFuture(),
                 TIMEOUT,
                 failure -> failure.reason() == Futures.Reason.INTERRUPTED
-                        ? new CniException(
-                                Code.TRY_AGAIN_LATER, "the agent is shutting down; try again later", failure.cause())
+                        ? shuttingDown(failure.cause())
                         : toCniException(failure.cause()));
+    }
+
+    private static CniException shuttingDown(Throwable cause) {
+        return new CniException(Code.TRY_AGAIN_LATER, "the agent is shutting down; try again later", cause);
     }
 
     /** Cancels a transaction after a time, with an error that says what it was waiting for. */
@@ -55,6 +59,9 @@ final class CniFutures {
                                     : "unable to assign " + unassigned.wanted() + ": ")
                             + cause.getMessage(),
                     cause);
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return shuttingDown(cause);
         }
         if (cause instanceof TimeoutException) {
             String text = cause.getMessage() == null

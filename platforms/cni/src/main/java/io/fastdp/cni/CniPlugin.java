@@ -3,6 +3,7 @@ package io.fastdp.cni;
 import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.cni.CniException.Code;
 import io.fastdp.controller.attach.Attachment;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -128,7 +130,7 @@ final class CniPlugin {
             LOG.debug("CNI call failed", e);
             return send(caller, CniResponse.failed(version, e));
         } catch (RuntimeException e) {
-            return send(caller, internalError(version, e));
+            return send(caller, unexpectedFailure(version, e));
         }
     }
 
@@ -141,7 +143,10 @@ final class CniPlugin {
         }
     }
 
-    private static CniResponse internalError(CniVersion version, Throwable failure) {
+    private static CniResponse unexpectedFailure(CniVersion version, Throwable failure) {
+        if (Futures.cause(failure) instanceof RejectedExecutionException) {
+            return CniResponse.failed(version, CniFutures.toCniException(failure));
+        }
         LOG.error("Internal error in a CNI call", failure);
         return CniResponse.failed(version, new CniException(Code.OTHER, "internal error: " + failure, failure));
     }
@@ -210,7 +215,7 @@ final class CniPlugin {
                 .handleAsync(
                         (answer, failure) -> {
                             CompletionStage<Void> sent =
-                                    send(caller, failure == null ? answer : internalError(version, failure));
+                                    send(caller, failure == null ? answer : unexpectedFailure(version, failure));
                             if (isAdd) {
                                 // Failed and abandoned calls are recorded too, because they are the slow ones.
                                 addLatency.accept(Duration.ofNanos(System.nanoTime() - startNanos));

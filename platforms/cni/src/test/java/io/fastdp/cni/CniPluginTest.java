@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -260,6 +261,17 @@ class CniPluginTest {
             assertThat(error.path("msg").asText()).isEqualTo("not done within 10 s");
             assertThat(pods.held).containsKey("c1");
         }
+    }
+
+    @Test
+    void aCallDuringShutdownAsksForARetry() {
+        pods.trouble = Optional.of(new RejectedExecutionException());
+
+        JsonNode error =
+                failed("CNI_COMMAND=ADD CNI_CONTAINERID=c1 CNI_IFNAME=eth0 CNI_NETNS=/proc/self/ns/net", CONFIG);
+
+        assertThat(error.path("code").asInt()).isEqualTo(11);
+        assertThat(error.path("msg").asText()).contains("shutting down");
     }
 
     /** A runtime does not repeat a call that has succeeded. */
