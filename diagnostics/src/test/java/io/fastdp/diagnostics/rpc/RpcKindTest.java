@@ -48,6 +48,7 @@ class RpcKindTest {
     @Test
     void bundleAndCaptureHaveTheReleasedFormat() {
         assertFormat(BundleRpcHandler.KIND, "bundle", "{'anonymous':false}", "{'id':'i','size':7}");
+        assertFormat(BundleRpcHandler.KIND, "bundle", "{'anonymous':false,'timeoutSeconds':120}", "{'id':'i'}");
         assertFormat(BundleRpcHandler.KIND, "bundle", "{'id':'i','from':0}", "{'piece':'AA=='}");
         assertFormat(
                 CaptureRpcHandler.KIND,

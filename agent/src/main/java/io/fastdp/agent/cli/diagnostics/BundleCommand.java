@@ -90,26 +90,26 @@ public final class BundleCommand {
                         && options.option(Option.BUNDLE_NODE).isPresent())) {
             throw options.misuse();
         }
-        Duration collection = ResponseTimeout.atLeast(
-                        DEFAULT_TIMEOUT, Option.BUNDLE_TIMEOUT, options, "which a bundle may need if the agent hangs")
-                .minus(RESERVE);
+        Duration timeout = ResponseTimeout.atLeast(
+                DEFAULT_TIMEOUT, Option.BUNDLE_TIMEOUT, options, "which a bundle may need if the agent hangs");
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         String baseName = "fastdp-bundle-" + now.toString().replace(":", "");
         if (options.option(Option.BUNDLE_NODE).isPresent()) {
             return bundleOtherNodes(
-                    options, List.of(options.option(Option.BUNDLE_NODE).get()), baseName);
+                    options, List.of(options.option(Option.BUNDLE_NODE).get()), baseName, timeout);
         }
         String name = options.words().isEmpty()
                 ? baseName + ".tar.gz"
                 : options.words().get(0);
-        int status = new OutputFile(name, console).writeWhole(out -> write(out, options, now, collection));
+        int status = new OutputFile(name, console).writeWhole(out -> write(out, options, now, timeout.minus(RESERVE)));
         return options.has(Option.ALL_NODES)
-                ? Math.max(status, bundleOtherNodes(options, List.of(), baseName))
+                ? Math.max(status, bundleOtherNodes(options, List.of(), baseName, timeout))
                 : status;
     }
 
-    private int bundleOtherNodes(Arguments options, List<String> nodes, String baseName) throws IOException {
-        return new RemoteBundleDownloader(new PeerRpcClient(agent), options.has(Option.ANONYMOUS), console)
+    private int bundleOtherNodes(Arguments options, List<String> nodes, String baseName, Duration timeout)
+            throws IOException {
+        return new RemoteBundleDownloader(new PeerRpcClient(agent), options.has(Option.ANONYMOUS), timeout, console)
                 .fetch(
                         nodes,
                         node -> options.words().isEmpty()

@@ -11,7 +11,6 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -19,8 +18,8 @@ import java.util.function.Function;
  * Has other nodes create their support bundles, and downloads them in chunks through the local agent. Confined to one
  * thread.
  */
-record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Console console) {
-    private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(45);
+record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Duration timeout, Console console) {
+    private static final Duration CREATE_TIMEOUT = BundleRpcHandler.MAX_WAIT.plusSeconds(3);
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
     /** Keeps the download below the agent's rate limit for responses. */
     private static final long CHUNK_INTERVAL_MILLIS = 700;
@@ -36,10 +35,12 @@ record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Console c
         console.err()
                 .println("fastdp: collecting "
                         + (nodes.isEmpty() ? "the bundles of the other nodes" : "the bundle of " + nodes.get(0))
-                        + ", which takes up to " + CREATE_TIMEOUT.toSeconds() + " s");
+                        + ", which takes up to "
+                        + BundleRpcHandler.effective(timeout).toSeconds() + " s");
         int status = Console.OK;
-        Request create = new Request(Optional.of(anonymous), Optional.empty(), Optional.empty());
-        for (RpcReply<Response> reply : others.request(BundleRpcHandler.KIND, create, nodes, CREATE_TIMEOUT)) {
+        Request create = Request.create(anonymous, timeout);
+        for (RpcReply<Response> first : others.request(BundleRpcHandler.KIND, create, nodes, CREATE_TIMEOUT)) {
+            RpcReply<Response> reply = awaitCreation(first);
             if (reply.refusal().isPresent()) {
                 status = console.failed(
                         reply.node() + ": " + reply.refusal().get() + "\non " + reply.node() + ": fastdp bundle");
@@ -51,10 +52,22 @@ record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Console c
         return status;
     }
 
+    /** Asks again until the bundle is complete, or the node has reported a failure or its timeout. */
+    private RpcReply<Response> awaitCreation(RpcReply<Response> first) throws IOException {
+        RpcReply<Response> reply = first;
+        while (reply.refusal().isEmpty() && reply.answer().size().isEmpty()) {
+            console.err().println("fastdp: " + first.node() + " is still creating its bundle");
+            pause();
+            reply = others.requestOne(
+                    BundleRpcHandler.KIND, Request.await(first.answer()), first.peer(), CREATE_TIMEOUT);
+        }
+        return reply;
+    }
+
     private void copy(RpcReply<Response> created, OutputStream out) throws IOException {
-        int size = created.answer().size().orElse(0);
+        int size = created.answer().size().orElseThrow();
         for (int from = 0; from < size; ) {
-            Request request = new Request(Optional.empty(), created.answer().id(), Optional.of(from));
+            Request request = Request.chunk(created.answer(), from);
             RpcReply<Response> reply = others.requestOne(BundleRpcHandler.KIND, request, created.peer(), CHUNK_TIMEOUT);
             byte[] chunk =
                     Base64.getDecoder().decode(reply.answerOrThrow().chunk().orElse(""));

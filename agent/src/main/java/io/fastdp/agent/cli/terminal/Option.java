@@ -98,7 +98,7 @@ public enum Option {
             Replace addresses and names with aliases. The same address or name always gets the same alias within the
             file."""),
     BUNDLE_TIMEOUT("--timeout TIME", """
-            Allow more than 30 seconds, such as `2m` on an overloaded node. Other nodes always get 40 seconds."""),
+            Allow more than 30 seconds, such as `2m` on an overloaded node. Other nodes get 40 to 600 seconds."""),
     BUNDLE_NODE("--node NODE", """
             Collect the data of another node instead. This works only if the nodes have a password."""),
     ALL_NODES("--all", """
