@@ -147,7 +147,8 @@ public final class DockerNode {
                 "--data-root=" + folder.resolve("docker"),
                 "--bip=" + BRIDGE + "/24",
                 "--default-address-pool=base=172.19.0.0/16,size=24",
-                "--shutdown-timeout=1",
+                // A forced shutdown leaves state of containerd behind, with which a container cannot start again.
+                "--shutdown-timeout=" + Lab.COMMAND_LIMIT.toSeconds(),
                 "--cgroup-parent=/" + Environment.controlGroup() + "-docker");
     }
 
