@@ -122,6 +122,7 @@ class AgentTablesIT {
             cluster.node(1).pod("member", "10.32.9.1/24");
             cluster.node(1).fastdp("expose", "--host-only", "192.168.77.1/24").orFail();
             GuardHooks.awaitIngress(cluster.node(1));
+            awaitBridgeTable(cluster.node(1), cluster.agent(1), "fastdp-flows");
 
             damageEach(Setup.PRIMARY, cluster.node(1), cluster.agent(1));
 
@@ -185,12 +186,7 @@ class AgentTablesIT {
             Node node = cluster.node(2).node();
             Lab.ipIn(node.name(), "link add vmbr up type bridge");
             node.fastdp("attach-bridge", "vmbr").orFail();
-            Await.until(
-                    "the last table",
-                    Lab.COMMAND_LIMIT,
-                    cluster::logs,
-                    () -> node.run("nft", "list", "table", "bridge", "fastdp-guest-mtu")
-                            .succeeded());
+            awaitBridgeTable(node, cluster.node(2).agent(), "fastdp-guest-mtu");
             damageEach(Setup.GUESTS, node, cluster.node(2).agent());
             node.run(
                             "sh",
@@ -204,6 +200,15 @@ class AgentTablesIT {
                     "--force",
                     "--db-prefix=" + cluster.lab().directory(node.name()).resolve("weave"));
         }
+    }
+
+    /** Waits for a table that the agent creates at its next periodic check. */
+    private static void awaitBridgeTable(Node node, Agent agent, String name) {
+        Await.until(
+                "the table " + name,
+                Lab.COMMAND_LIMIT,
+                agent::log,
+                () -> node.run("nft", "list", "table", "bridge", name).succeeded());
     }
 
     private static void assertNoTableAfter(Node node, String... command) {
