@@ -1,5 +1,6 @@
 package io.fastdp.tests.queue;
 
+import com.google.common.collect.Sets;
 import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.run.Need;
 import java.util.Comparator;
@@ -61,7 +62,7 @@ record Admission(List<Integer> processors, int mostLabs) {
      * Returns a place for a lab with this kernel.
      *
      * @param mayShare whether it may join other guests on their processor. QEMU never does, and neither does a guest with
-     *     Kubernetes, which also waits until there is a processor for every lab
+     *     Docker or Kubernetes. The latter also waits until there is a processor for every lab
      */
     Optional<Place> place(LabKernel kernel, Set<Need> needs, List<Place> running, boolean mayShare) {
         if (kernel == LabKernel.HOST) {
@@ -70,13 +71,20 @@ record Admission(List<Integer> processors, int mostLabs) {
         if (needs.contains(Need.KUBERNETES) && running.size() >= processors.size()) {
             return Optional.empty();
         }
-        boolean isExclusive = kernel == LabKernel.QEMU || kernel == LabKernel.NEWEST || needs.contains(Need.KUBERNETES);
+        boolean isExclusive = kernel == LabKernel.QEMU
+                || kernel == LabKernel.NEWEST
+                || !demanding(needs).isEmpty();
         int mostOthers = mayShare && !isExclusive ? 1 : 0;
         return processors.stream()
                 .filter(number -> guests(running, number).count() <= mostOthers
                         && guests(running, number).noneMatch(Place::isExclusive))
                 .min(Comparator.comparingLong(number -> guests(running, number).count()))
                 .map(number -> new Place(kernel, OptionalInt.of(number), isExclusive));
+    }
+
+    /** The needs whose daemons miss their timeouts in a guest that has only half a processor. */
+    static Set<Need> demanding(Set<Need> needs) {
+        return Sets.intersection(needs, Set.of(Need.KUBERNETES, Need.DOCKER));
     }
 
     private static Stream<Place> guests(List<Place> running, int processor) {

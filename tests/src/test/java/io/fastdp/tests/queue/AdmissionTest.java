@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class AdmissionTest {
     private final Admission admission = new Admission(List.of(4, 5), 12);
@@ -44,14 +46,14 @@ class AdmissionTest {
         assertThat(admission.place(LabKernel.UML, Set.of(), running, true)).contains(on(5, LabKernel.UML));
     }
 
-    @Test
-    void guestWithKubernetesSharesNoProcessorWithAnotherGuest() {
-        Set<Need> kubernetes = Set.of(Need.KUBERNETES);
-        Place cluster =
-                admission.place(LabKernel.UML, kubernetes, List.of(), true).orElseThrow();
-        List<Place> running = List.of(cluster, on(5, LabKernel.UML));
+    @ParameterizedTest
+    @EnumSource(names = {"KUBERNETES", "DOCKER"})
+    void demandingGuestSharesNoProcessorWithAnotherGuest(Need need) {
+        Place demanding =
+                admission.place(LabKernel.UML, Set.of(need), List.of(), true).orElseThrow();
+        List<Place> running = List.of(demanding, on(5, LabKernel.UML));
 
-        assertThat(admission.place(LabKernel.UML, kubernetes, running, true)).isEmpty();
+        assertThat(admission.place(LabKernel.UML, Set.of(need), running, true)).isEmpty();
         assertThat(admission.place(LabKernel.UML, Set.of(), running, true)).contains(on(5, LabKernel.UML));
     }
 

@@ -1,7 +1,7 @@
 package io.fastdp.tests.queue;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.LabKernel;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -115,8 +115,8 @@ final class LabQueue {
         List<Unit> candidates = new ArrayList<>(ready);
         candidates.removeIf(unit -> !unit.setting().equals(first.setting()));
         // The lab's place was chosen for the needs of its first unit.
-        if (!first.needs().contains(Need.KUBERNETES)) {
-            candidates.removeIf(unit -> unit.needs().contains(Need.KUBERNETES));
+        if (provisions.kernel(first) != LabKernel.HOST) {
+            candidates.removeIf(unit -> !first.needs().containsAll(Admission.demanding(unit.needs())));
         }
         List<Unit> batch = new ArrayList<>();
         while (left > 0 && !candidates.isEmpty()) {
