@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lists and inspects containers through Docker's socket. Stateless. */
 public final class DockerRuntime implements ContainerRuntime {
@@ -47,6 +48,24 @@ public final class DockerRuntime implements ContainerRuntime {
                 .map(found -> new Inspected(found.id(), found.name(), found.pid()));
     }
 
+    /** Names the container behind a bridge port of the network plugin, even if that container is not running. */
+    public static Optional<String> nameOfEndpoint(Optional<Path> socket, String port) throws IOException {
+        if (socket.filter(Files::exists).isEmpty()) {
+            return Optional.empty();
+        }
+        return new DockerApi(socket.get(), TIMEOUT)
+                .ourEndpoints().stream()
+                        .filter(each -> portsOf(each.id()).anyMatch(port::equals))
+                        .map(DockerApi.NamedEndpoint::name)
+                        .findFirst();
+    }
+
+    private static Stream<String> portsOf(String endpoint) {
+        return endpoint.length() < DockerContainers.SHORT_ID
+                ? Stream.empty()
+                : DeviceNames.ofEndpoint(endpoint).stream();
+    }
+
     private static Listed listed(ContainerInfo.Summary container) {
         String id = container.id();
         // Names with a further slash are those of links from other containers.
@@ -57,8 +76,7 @@ public final class DockerRuntime implements ContainerRuntime {
                 .orElse(id);
         Set<String> ports = container.networkSettings().endpoints().stream()
                 .map(ContainerInfo.Endpoint::id)
-                .filter(endpoint -> endpoint.length() >= DockerContainers.SHORT_ID)
-                .flatMap(endpoint -> DeviceNames.ofEndpoint(endpoint).stream())
+                .flatMap(DockerRuntime::portsOf)
                 .collect(Collectors.toUnmodifiableSet());
         String mode = container.hostConfig().networkMode();
         return new Listed(id, name, ports, mode.startsWith("container:") ? mode.substring("container:".length()) : id);

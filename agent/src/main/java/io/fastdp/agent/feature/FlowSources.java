@@ -22,6 +22,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,12 +96,18 @@ record FlowSources(LaunchConfig config, AgentCore node) {
                             .map(pod -> Workloads.of(ref, pod)));
         }
         LocalInterface port = LocalInterface.of(container);
-        var docker = new DockerContainers(DockerRuntime.at(config.docker().map(DockerOptions::api)));
+        Optional<Path> socket = config.docker().map(DockerOptions::api);
+        if (port.ownName().isEmpty()) {
+            // A short job can start and end between two listings of the running containers.
+            return orRetry(
+                    container, DockerRuntime.nameOfEndpoint(socket, port.port()).map(FlowEnd::container));
+        }
+        var docker = new DockerContainers(DockerRuntime.at(socket));
         Optional<String> name = docker.of(port).map(ContainerRuntime.Listed::name);
         if (docker.failure().isPresent()) {
             throw new IOException(docker.failure().get());
         }
-        return orRetry(container, name.or(port::ownName).map(FlowEnd::container));
+        return name.or(port::ownName).map(FlowEnd::container);
     }
 
     private Optional<FlowEnd> orRetry(Attachment container, Optional<FlowEnd> found) throws IOException {

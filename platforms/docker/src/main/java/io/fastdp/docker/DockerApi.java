@@ -14,6 +14,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,23 @@ public final class DockerApi {
     public List<DockerNetwork> networks() throws IOException {
         return list("/networks", DockerNetwork.class);
     }
+
+    /** The endpoints on the networks of fastdp's plugin. They exist before their containers run, and a little longer. */
+    public List<NamedEndpoint> ourEndpoints() throws IOException {
+        List<NamedEndpoint> all = new ArrayList<>();
+        for (DockerNetwork network : networks()) {
+            if (network.isOurs()) {
+                object("/networks/" + network.id(), Members.class)
+                        .ifPresent(found -> all.addAll(found.containers().values()));
+            }
+        }
+        return all;
+    }
+
+    /** An endpoint has the name of its container. */
+    public record NamedEndpoint(@JsonMember("EndpointID") String id, String name) implements Capitalized {}
+
+    record Members(Map<String, NamedEndpoint> containers) implements Capitalized {}
 
     /** Whether the network exists and uses fastdp's plugin. */
     boolean isOurNetwork(String id) throws IOException {

@@ -11,6 +11,7 @@ import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.run.Need;
 import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,12 +32,18 @@ class DockerFlowsIT {
             }
             two.run("web", "--network lab");
 
-            one.docker("run --rm --name backup --network lab box sh -c '! nc %s 81'".formatted(two.address("web")));
+            // Each job runs for only milliseconds.
+            String web = two.address("web");
+            List<String> expected = new ArrayList<>();
+            for (int job = 1; job <= 5; job++) {
+                one.docker("run --rm --name job%d --ip 10.32.9.%1$d --network lab box sh -c '! nc %2$s 81'"
+                        .formatted(job, web));
+                expected.add("job" + job + " web 81/tcp allowed");
+            }
 
             for (Node node : nodes) {
                 ListedFlows.awaitNamed(node, "--local");
-                assertThat(ListedFlows.of(node, "--local", "--workload", "web"))
-                        .containsOnlyKeys("backup web 81/tcp allowed");
+                assertThat(ListedFlows.of(node, "--local", "--workload", "web")).containsOnlyKeys(expected);
             }
         }
     }
