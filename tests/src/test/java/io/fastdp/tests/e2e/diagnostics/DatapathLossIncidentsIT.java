@@ -84,6 +84,9 @@ class DatapathLossIncidentsIT extends IncidentFixture {
         scene.fault(
                 "node02 ip xfrm policy add" + policy + " priority 0 tmpl proto esp reqid 77 mode transport",
                 "node02 ip xfrm policy delete" + policy);
+        // Of two policies with the same priority, the older one applies. The agent restores its own as the newer one.
+        scene.shell("node02 ip xfrm policy delete" + policy.replace("udp", "udp dport 6784"));
+        awaitBlocked();
         scene.traffic.send(SOUND, 100);
 
         assertOnlyCause(scene.drops(), "an IPsec policy of node02 refuses packets");
