@@ -34,6 +34,7 @@ import java.util.function.Supplier;
  *
  * <pre>
  * chain output        udp → goto udp-packets; icmp → goto icmp-packets
+ * chain forward       decrypted udp → goto udp-packets
  * chain udp-packets   rt ipsec exists → accept; the port is or was 6784 → goto cleartext
  * chain icmp-packets  an error that quotes a packet to port 6784, or ESP in which that port is readable → goto cleartext
  * chain cleartext     to lo, vethwe-wg or a trusted subnet → accept; count and drop
@@ -45,6 +46,7 @@ import java.util.function.Supplier;
 final class CleartextRules {
 
     private static final NftChain OUTPUT = HookPriority.CLEARTEXT.chain(NftHook.OUTPUT);
+    private static final NftChain FORWARD = HookPriority.CLEARTEXT.chain(NftHook.FORWARD);
 
     private static final String UDP_CHAIN = "udp-packets";
     private static final String ICMP_CHAIN = "icmp-packets";
@@ -156,6 +158,10 @@ final class CleartextRules {
                 .chain(NftChain.of(CLEARTEXT), cleartextRules())
                 .chain(NftChain.of(UDP_CHAIN), udp)
                 .chain(NftChain.of(ICMP_CHAIN), icmp)
+                // The ESP offload decrypts packets before routing, even those for an address that the host has lost.
+                .chain(
+                        FORWARD,
+                        List.of(protocol(UDP).is(PacketField.DECRYPTED, YES).goTo(UDP_CHAIN)))
                 .chain(
                         OUTPUT,
                         List.of(

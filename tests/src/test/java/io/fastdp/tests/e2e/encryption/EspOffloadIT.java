@@ -25,12 +25,16 @@ import io.fastdp.tests.lab.traffic.CapturedPacket;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.PayloadWatch;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +91,7 @@ class EspOffloadIT {
                     .orFail();
 
             transferAwkwardSizes(pair);
+            transferToTheVxlanPort(pair);
 
             assertThat(wire.take()).isEmpty();
             assertThat(receiver.run("nft", "list table inet host").output()).contains("packets 0 ");
@@ -98,6 +103,21 @@ class EspOffloadIT {
                     .isZero();
             assertThat(pair.cluster().agent(1).connections()).containsPattern("encrypted +fastdp");
             assertThat(receiver.run("ip", "xfrm", "state").output()).doesNotContain("src 127.0.0.1", "src ::1");
+        }
+    }
+
+    /** The receiver's forward hook must not take the containers' own datagrams for decrypted VXLAN. */
+    private static void transferToTheVxlanPort(NodePair pair) throws IOException {
+        Lab lab = pair.cluster().lab();
+        byte[] data = TEXT.getBytes(US_ASCII);
+        InetSocketAddress target = new InetSocketAddress(pair.right().address(), 6784);
+        try (DatagramSocket server = lab.inside(pair.right().toString(), () -> new DatagramSocket(target));
+                DatagramSocket client = lab.inside(pair.left().toString(), () -> new DatagramSocket())) {
+            server.setSoTimeout((int) Lab.COMMAND_LIMIT.toMillis());
+            client.send(new DatagramPacket(data, data.length, target));
+            DatagramPacket received = new DatagramPacket(new byte[data.length], data.length);
+            server.receive(received);
+            assertThat(received.getData()).isEqualTo(data);
         }
     }
 
@@ -224,6 +244,23 @@ class EspOffloadIT {
     @EnumSource(names = {"IPV4", "IPV6"})
     @Thorough
     void hostThatLosesItsAddressQuotesNoFrames(Lab.Underlay underlay) throws IOException {
+        assertNoCleartextAfterLostAddress(underlay, host -> {});
+    }
+
+    /** Another host has taken the address over, and no IPsec policy applies to the packets that are routed to it. */
+    @ParameterizedTest
+    @CsvSource({"IPV4, DISABLE_XFRM", "IPV6, FLUSH_POLICIES"})
+    @Thorough
+    void hostThatLosesItsAddressForwardsNoFrames(Lab.Underlay underlay, HostChange change) throws IOException {
+        assertNoCleartextAfterLostAddress(underlay, host -> {
+            change.make(host);
+            host.run("ip", "neighbour", "replace", host.address(), "lladdr", "02:00:00:00:00:66", "dev", "eth0")
+                    .orFail();
+        });
+    }
+
+    private static void assertNoCleartextAfterLostAddress(Lab.Underlay underlay, Consumer<Node> furtherChange)
+            throws IOException {
         byte[] text = TEXT.getBytes(US_ASCII);
         try (NodePair pair = start(underlay, FLAG);
                 PayloadWatch wire = PayloadWatch.on(pair.cluster().node(2), text)) {
@@ -237,13 +274,14 @@ class EspOffloadIT {
             host.run("sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
                     .orFail();
             HostChange.LOST_ADDRESS.make(host);
+            furtherChange.accept(host);
 
             Supplier<String> counters = () -> host.run(
                             "nft", "list counter", underlay == Lab.Underlay.IPV6 ? "ip6" : "ip", "fastdp-ipsec refused")
                     .orFail()
                     .output();
             String before = counters.get();
-            Await.until("a dropped ICMP error", Lab.COMMAND_LIMIT, counters, () -> {
+            Await.until("a dropped packet", Lab.COMMAND_LIMIT, counters, () -> {
                 pair.left()
                         .run(
                                 "bash",
@@ -282,6 +320,8 @@ class EspOffloadIT {
             Lab.ip("-n guest address add %s dev ethwe", guest.cidr());
             Lab.ip("-n guest link set ethwe up");
             pair.cluster().agents().forEach(Agent::kill);
+            // With br_netfilter, this table would drop the bridged packets too.
+            host.run("nft", "delete table ip fastdp-ipsec").orFail();
             lab.node(1)
                     .run("ip", "neighbour", "replace", host.address(), "lladdr", mac, "dev", "eth0")
                     .orFail();
