@@ -23,20 +23,22 @@ final class LabQueue {
     private final List<RunningLab> labs = new ArrayList<>();
     private final Durations durations;
     private final Path reports;
+    private final ChildProcesses children;
     private final Provisions provisions;
     private final Progress progress;
     private final Processors processors = new Processors();
     private final Admission admission;
 
-    LabQueue(List<Unit> units, Durations durations, Path reports) throws IOException {
+    LabQueue(List<Unit> units, Durations durations, Path reports, ChildProcesses children) throws IOException {
         this.waiting = new ArrayList<>(units);
         this.durations = durations;
         this.reports = reports;
+        this.children = children;
         this.progress = new Progress(units, durations, reports);
         long memory =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         this.admission = new Admission(processors.usable(), (int) Math.max(2, memory / BYTES_PER_LAB));
-        this.provisions = Provisions.start(units, reports);
+        this.provisions = Provisions.start(units, reports, children);
     }
 
     /** Returns when every unit has a result. */
@@ -90,7 +92,7 @@ final class LabQueue {
         }
     }
 
-    private boolean startNext(boolean mayShare) throws IOException {
+    private boolean startNext(boolean mayShare) throws IOException, InterruptedException {
         List<Admission.Place> taken = labs.stream().map(RunningLab::place).toList();
         List<Unit> ready = waiting.stream()
                 .filter(provisions::areReadyFor)
@@ -101,7 +103,7 @@ final class LabQueue {
             if (place.isPresent()) {
                 List<Unit> batch = batch(unit, ready);
                 waiting.removeAll(batch);
-                labs.add(RunningLab.start(batch, place.get(), provisions, reports));
+                labs.add(RunningLab.start(batch, place.get(), provisions, reports, children));
                 return true;
             }
         }

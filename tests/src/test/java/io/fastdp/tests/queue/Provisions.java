@@ -25,16 +25,18 @@ final class Provisions {
     private static final int UNAVAILABLE = 77;
 
     private final Path logs;
+    private final ChildProcesses children;
     private final Map<Enum<?>, String> provided = new ConcurrentHashMap<>();
     private final Map<Enum<?>, UnitResult> refused = new ConcurrentHashMap<>();
 
-    private Provisions(Path logs) {
+    private Provisions(Path logs, ChildProcesses children) {
         this.logs = logs;
+        this.children = children;
     }
 
     /** Starts to provide what these units need. The file {@code provided/done} appears among the reports afterwards. */
-    static Provisions start(List<Unit> units, Path reports) throws IOException {
-        Provisions provisions = new Provisions(Files.createDirectories(reports.resolve("provided")));
+    static Provisions start(List<Unit> units, Path reports, ChildProcesses children) throws IOException {
+        Provisions provisions = new Provisions(Files.createDirectories(reports.resolve("provided")), children);
         List<Enum<?>> all = Stream.<Enum<?>>concat(
                         units.stream().map(unit -> unit.setting().kernel()).sorted(),
                         units.stream().flatMap(unit -> unit.needs().stream()).sorted())
@@ -63,10 +65,9 @@ final class Provisions {
     private void provide(Enum<?> what) throws IOException, InterruptedException {
         String name = what instanceof LabKernel ? "kernel-" + what : what.toString();
         Path log = logs.resolve(name + ".log");
-        Process process = new ProcessBuilder("scripts/lib/provide", name)
+        Process process = children.start(new ProcessBuilder("scripts/lib/provide", name)
                 .redirectInput(new File("/dev/null"))
-                .redirectError(log.toFile())
-                .start();
+                .redirectError(log.toFile()));
         if (!process.waitFor(15, TimeUnit.SECONDS)) {
             System.out.println("providing " + name + ", see " + log);
         }

@@ -27,8 +27,9 @@ import java.util.Set;
 record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished, Path log, Stopwatch current) {
     private static final Duration TIMEOUT = Duration.ofHours(4);
 
-    static RunningLab start(List<Unit> units, Admission.Place place, Provisions provisions, Path reports)
-            throws IOException {
+    static RunningLab start(
+            List<Unit> units, Admission.Place place, Provisions provisions, Path reports, ChildProcesses children)
+            throws IOException, InterruptedException {
         Unit.Setting setting = units.get(0).setting();
         Path directory = Files.createDirectories(setting.directory(reports));
         Path log = directory.resolve(units.get(0).test().getSimpleName() + ".log");
@@ -53,7 +54,7 @@ record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished
         variables.put("FASTDP_E2E_CONFIGURATION", setting.configuration().toString());
         variables.put(Environment.SCOPE_VARIABLE, setting.scope().toString());
         setting.seed().ifPresent(seed -> variables.put("FASTDP_E2E_SEED", String.valueOf(seed)));
-        return new RunningLab(builder.start(), place, new ArrayDeque<>(units), log, Stopwatch.createStarted());
+        return new RunningLab(children.start(builder), place, new ArrayDeque<>(units), log, Stopwatch.createStarted());
     }
 
     /** Returns the result of the first unfinished unit once it has one. The caller then removes that unit. */

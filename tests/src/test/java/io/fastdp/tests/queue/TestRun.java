@@ -17,10 +17,6 @@ final class TestRun {
      * @param arguments the directory for reports, followed by the {@link RunOptions}
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        // A lab cleans up on SIGTERM.
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
         try {
             run(Path.of(arguments[0]), RunOptions.parse(List.of(arguments).subList(1, arguments.length)));
         } catch (IllegalArgumentException e) {
@@ -43,6 +39,8 @@ final class TestRun {
             UnitResult.read(unit.directory(reports))
                     .ifPresentOrElse(kept -> durations.record(unit, kept.seconds()), () -> left.add(unit));
         }
-        new LabQueue(left, durations, reports).run();
+        ChildProcesses children = new ChildProcesses();
+        Runtime.getRuntime().addShutdownHook(new Thread(children::terminate));
+        new LabQueue(left, durations, reports, children).run();
     }
 }
