@@ -46,12 +46,15 @@ record Admission(List<Integer> processors, int mostLabs) {
         }
     }
 
-    /** Whether there is room for another lab, given the spare share of processor time in the last so many seconds. */
+    /**
+     * Whether there is room for another lab, given the spare share of processor time in the last so many seconds. Only
+     * the first lab starts on a busy machine. More would starve Maven, whose modules wait for each other, and which would
+     * then finish alone on one processor.
+     */
     boolean hasRoom(int running, IntToDoubleFunction spareShare) {
         return running < mostLabs
                 && switch (running / processors.size()) {
-                    case 0 -> true;
-                    case 1 -> spareShare.applyAsDouble(1) > 0.05;
+                    case 0, 1 -> running == 0 || spareShare.applyAsDouble(1) > 0.05;
                     case 2 -> spareShare.applyAsDouble(8) > 0.25;
                     case 3 -> spareShare.applyAsDouble(30) > 0.4;
                     default -> false;

@@ -16,9 +16,9 @@ class AdmissionTest {
     private final Admission admission = new Admission(List.of(4, 5), 12);
 
     @Test
-    void busyMachineGetsOneLabForEachProcessor() {
-        assertThat(admission.hasRoom(1, seconds -> 0)).isTrue();
-        assertThat(admission.hasRoom(2, seconds -> 0)).isFalse();
+    void busyMachineGetsOneLab() {
+        assertThat(admission.hasRoom(0, seconds -> 0)).isTrue();
+        assertThat(admission.hasRoom(1, seconds -> 0)).isFalse();
     }
 
     @Test
