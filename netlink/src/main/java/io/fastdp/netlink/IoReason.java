@@ -3,6 +3,7 @@ package io.fastdp.netlink;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -32,6 +33,9 @@ public final class IoReason {
         }
         if (failure instanceof CharacterCodingException) {
             return "it is not UTF-8 text";
+        }
+        if (failure instanceof ClosedByInterruptException) {
+            return "the operation was interrupted";
         }
         boolean plain = failure instanceof FileSystemException
                 || failure instanceof FileNotFoundException

@@ -73,7 +73,7 @@ public final class DeferredWriter implements Closeable {
         }
     }
 
-    /** Writes a pending change, and waits up to a second for that. */
+    /** Writes a pending change, and waits up to {@link StateFile#SHUTDOWN_TIMEOUT} for that. */
     @Override
     public void close() {
         synchronized (this) {
@@ -82,6 +82,6 @@ public final class DeferredWriter implements Closeable {
             }
             thread.shutdown();
         }
-        Threads.finish(thread, Duration.ofSeconds(1));
+        Threads.finish(thread, StateFile.SHUTDOWN_TIMEOUT);
     }
 }

@@ -217,10 +217,10 @@ public final class StateWriter implements AutoCloseable {
         }
     }
 
-    /** Writes any pending state and stops the thread, waiting up to a second. */
+    /** Writes any pending state and stops the thread, waiting up to {@link StateFile#SHUTDOWN_TIMEOUT}. */
     @Override
     public void close() {
         thread.execute(this::writeLast);
-        Threads.finish(thread, Duration.ofSeconds(1));
+        Threads.finish(thread, StateFile.SHUTDOWN_TIMEOUT);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.testing.RecordedLog;
@@ -83,6 +84,20 @@ class StateWriterTest {
         SavedState saved = SavedState.fromJson(file().read().orElseThrow());
         assertThat(saved.shortId()).isEqualTo(8);
         assertThat(saved.name()).isEqualTo(SELF.toString());
+    }
+
+    @Test
+    void shutdownWaitsForASlowWrite() throws IOException {
+        KnownPeers slow = new KnownPeers(Map.of(), () -> {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(1500));
+            return Map.of();
+        });
+        StateWriter writer = new StateWriter(file(), gossip(), slow, () -> Duration.ZERO, new OpenProblems());
+        writer.save(state(7));
+
+        writer.close();
+
+        assertThat(shortId()).isEqualTo(7);
     }
 
     @Test

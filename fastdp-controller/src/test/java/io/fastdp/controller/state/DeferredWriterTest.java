@@ -1,0 +1,71 @@
+package io.fastdp.controller.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.log.OpenProblems;
+import io.fastdp.base.log.Problem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DeferredWriterTest {
+    private static final byte[] OLD = {1};
+    private static final byte[] NEW = {2};
+
+    private final OpenProblems problems = new OpenProblems();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private StateFile file() {
+        return new StateFile(folder.resolve("state"));
+    }
+
+    /** Returns a writer whose write is not due before the test ends, and begins with the given delay. */
+    private DeferredWriter writerWithPendingChange(Runnable delay) {
+        DeferredWriter writer = new DeferredWriter(file(), "writer", problems, "the change is lost", () -> {
+            delay.run();
+            return new byte[][] {NEW};
+        });
+        writer.saveWithin(Duration.ofHours(1));
+        return writer;
+    }
+
+    @Test
+    void shutdownWaitsForASlowWrite() {
+        DeferredWriter writer =
+                writerWithPendingChange(() -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(1500)));
+
+        writer.close();
+
+        assertThat(file().read()).hasValue(NEW);
+    }
+
+    @Test
+    @Tag("slow")
+    void shutdownInterruptsAWriteThatHangsAndKeepsTheOldContent() throws IOException {
+        file().write(OLD);
+        CompletableFuture<Thread> writing = new CompletableFuture<>();
+        DeferredWriter writer = writerWithPendingChange(() -> {
+            writing.complete(Thread.currentThread());
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+        });
+
+        writer.close();
+        Uninterruptibles.joinUninterruptibly(writing.join(), Duration.ofMinutes(1));
+
+        assertThat(file().read()).hasValue(OLD);
+        assertThat(problems.all())
+                .extracting(Problem::text)
+                .containsExactly(
+                        "Cannot write " + file().path() + ": the operation was interrupted; the change is lost");
+    }
+}
