@@ -3,6 +3,7 @@ package io.fastdp.tests.lab.policy;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -43,6 +44,7 @@ public final class ProbeRunner implements Closeable {
     private final Map<ConnectionProbe, DatagramChannel> datagrams = new LinkedHashMap<>();
     private final Map<Integer, ConnectionProbe> numbers = new HashMap<>();
     private final List<SocketChannel> accepted = new ArrayList<>();
+    private final List<ConnectionProbe> unreachable = new ArrayList<>();
     private final ByteBuffer received = ByteBuffer.allocate(Integer.BYTES);
     private static int ports;
 
@@ -86,6 +88,7 @@ public final class ProbeRunner implements Closeable {
             }
             if (millis >= again) {
                 sendAgain();
+                connectAgain();
                 again = millis + AGAIN_MILLIS;
             }
             selector.select(this::take, AGAIN_MILLIS);
@@ -153,6 +156,21 @@ public final class ProbeRunner implements Closeable {
         }
     }
 
+    /** The kernel retransmits a SYN, but gives up if ARP fails for three seconds, as it can on a new link. */
+    private void connectAgain() throws IOException {
+        for (ConnectionProbe probe : unreachable) {
+            ends.inside(probe.source(), () -> {
+                try {
+                    open(probe);
+                } catch (NoRouteToHostException e) {
+                    // There is no route at all, so the probe has failed.
+                }
+                return true;
+            });
+        }
+        unreachable.clear();
+    }
+
     private void take(SelectionKey key) {
         try {
             if (key.channel() instanceof ServerSocketChannel server) {
@@ -171,6 +189,11 @@ public final class ProbeRunner implements Closeable {
                 arrived.add(probe);
             }
         } catch (IOException e) {
+            if (e instanceof NoRouteToHostException
+                    && key.attachment() instanceof ConnectionProbe probe
+                    && probe.allowed()) {
+                unreachable.add(probe);
+            }
             key.cancel(); // refused by the other end's kernel: not connected
         }
     }
