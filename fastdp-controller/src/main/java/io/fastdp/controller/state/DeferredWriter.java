@@ -76,12 +76,16 @@ public final class DeferredWriter implements Closeable {
     /** Writes a pending change, and waits up to {@link StateFile#SHUTDOWN_TIMEOUT} for that. */
     @Override
     public void close() {
+        close(StateFile.SHUTDOWN_TIMEOUT);
+    }
+
+    void close(Duration timeout) {
         synchronized (this) {
             if (pending != null) {
                 saveWithin(Duration.ZERO);
             }
             thread.shutdown();
         }
-        Threads.finish(thread, StateFile.SHUTDOWN_TIMEOUT);
+        Threads.finish(thread, timeout);
     }
 }

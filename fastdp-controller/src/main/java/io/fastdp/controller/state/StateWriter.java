@@ -220,7 +220,11 @@ public final class StateWriter implements AutoCloseable {
     /** Writes any pending state and stops the thread, waiting up to {@link StateFile#SHUTDOWN_TIMEOUT}. */
     @Override
     public void close() {
+        close(StateFile.SHUTDOWN_TIMEOUT);
+    }
+
+    void close(Duration timeout) {
         thread.execute(this::writeLast);
-        Threads.finish(thread, StateFile.SHUTDOWN_TIMEOUT);
+        Threads.finish(thread, timeout);
     }
 }

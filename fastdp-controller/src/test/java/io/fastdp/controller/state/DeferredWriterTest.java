@@ -42,7 +42,7 @@ class DeferredWriterTest {
         DeferredWriter writer =
                 writerWithPendingChange(() -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(1500)));
 
-        writer.close();
+        writer.close(Duration.ofMinutes(1));
 
         assertThat(file().read()).hasValue(NEW);
     }

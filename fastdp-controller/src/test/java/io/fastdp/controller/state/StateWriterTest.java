@@ -95,7 +95,7 @@ class StateWriterTest {
         StateWriter writer = new StateWriter(file(), gossip(), slow, () -> Duration.ZERO, new OpenProblems());
         writer.save(state(7));
 
-        writer.close();
+        writer.close(Duration.ofMinutes(1));
 
         assertThat(shortId()).isEqualTo(7);
     }
