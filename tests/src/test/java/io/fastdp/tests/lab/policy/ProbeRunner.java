@@ -160,11 +160,7 @@ public final class ProbeRunner implements Closeable {
     private void connectAgain() throws IOException {
         for (ConnectionProbe probe : unreachable) {
             ends.inside(probe.source(), () -> {
-                try {
-                    open(probe);
-                } catch (NoRouteToHostException e) {
-                    // There is no route at all, so the probe has failed.
-                }
+                open(probe);
                 return true;
             });
         }
