@@ -26,8 +26,8 @@ import java.util.Set;
  * @param announcing peers that announce their endpoints, so that MAC learning is not needed for them
  * @param departed peers that have left permanently, and so get no grace period in the routing table
  * @param local MAC addresses on our own bridge
- * @param yielded MAC addresses attached here that another peer announced later; they count as remote until they are
- *     seen here again
+ * @param yielded MAC addresses attached here that another peer announced later. They are local only while the bridge
+ *     has them, and stop being yielded if a list of the attached interfaces arrives during that time
  */
 public record EndpointTable(
         EndpointClaims claims,
@@ -59,6 +59,11 @@ public record EndpointTable(
     /** The remote endpoints of one peer. */
     public Set<MacAddress> remoteAt(PeerName peer) {
         return Sets.filter(claims.addressesOf(peer), mac -> remote.peerOf(mac).equals(Optional.of(peer)));
+    }
+
+    /** Whether an address was yielded to another peer, and is not on the bridge now. */
+    public boolean hasLeft(MacAddress mac) {
+        return yielded.contains(mac) && !local.containsKey(mac);
     }
 
     /** Whether any peer, this one included, claims an address. */
@@ -113,9 +118,7 @@ public record EndpointTable(
         all.entrySet().removeIf(e -> e.getValue().origin() != Origin.ATTACHED && !macs.contains(e.getKey()));
         macs.forEach(mac -> all.putIfAbsent(mac, new LocalEndpoint(ImmutableSet.of(), Origin.SEEN)));
         all.put(bridge, new LocalEndpoint(addresses, Origin.BRIDGE));
-        Set<MacAddress> gone = new LinkedHashSet<>(yielded);
-        gone.removeAll(macs);
-        return with(all, gone);
+        return with(all, yielded);
     }
 
     EndpointTable seen(Set<MacAddress> macs) {
@@ -127,9 +130,7 @@ public record EndpointTable(
         }
         Map<MacAddress, LocalEndpoint> all = new LinkedHashMap<>(local);
         added.forEach(mac -> all.put(mac, new LocalEndpoint(ImmutableSet.of(), Origin.SEEN)));
-        Set<MacAddress> stillYielded = new LinkedHashSet<>(yielded);
-        added.forEach(stillYielded::remove);
-        return with(all, stillYielded);
+        return with(all, yielded);
     }
 
     EndpointTable unseen(MacAddress mac) {
@@ -155,12 +156,12 @@ public record EndpointTable(
         all.entrySet().removeIf(e -> e.getValue().origin() == Origin.ATTACHED && !attached.containsKey(e.getKey()));
         attached.forEach((mac, addresses) -> {
             LocalEndpoint known = all.get(mac);
-            if (!yielded.contains(mac) && (known == null || known.origin() != Origin.BRIDGE)) {
+            if (!hasLeft(mac) && (known == null || known.origin() != Origin.BRIDGE)) {
                 all.put(mac, new LocalEndpoint(addresses, Origin.ATTACHED));
             }
         });
         Set<MacAddress> stillYielded = new LinkedHashSet<>(yielded);
-        stillYielded.retainAll(attached.keySet());
+        stillYielded.removeIf(mac -> !attached.containsKey(mac) || !hasLeft(mac));
         return with(all, stillYielded);
     }
 

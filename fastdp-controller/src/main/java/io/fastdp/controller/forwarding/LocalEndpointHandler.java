@@ -77,8 +77,8 @@ final class LocalEndpointHandler {
         ForwardingState next = state.withPorts(state.ports().withAccess(new ContainerPorts.Direct(event.vports())));
         Transition left = left(next, next.learning().stations().only(mac -> true, event.vports()::contains));
         // An address that another peer claims stays there until a frame shows it here.
-        Map<MacAddress, VportNumber> here = Maps.filterKeys(
-                event.stations(), mac -> !state.endpoints().yielded().contains(mac));
+        Map<MacAddress, VportNumber> here =
+                Maps.filterKeys(event.stations(), mac -> !state.endpoints().hasLeft(mac));
         return seen(left.next(), here, now).after(left.effects());
     }
 

@@ -159,6 +159,29 @@ class EndpointTableTest {
     }
 
     @Test
+    void aLateFrameDoesNotLetTheOldInterfaceTakeAYieldedAddressBack() {
+        attached(POD, POD_IP);
+        scene.announceAt(2, 2, POD);
+        scene.on(new AgentEvent.LocalSeen(POD));
+        scene.on(new AgentEvent.LocalUnseen(POD));
+
+        assertThat(attached(POD, POD_IP)).isEmpty();
+        assertThat(locals()).isEmpty();
+    }
+
+    @Test
+    void aStaleForwardingEntryDoesNotLetTheOldInterfaceTakeAYieldedAddressBack() {
+        attached(POD, POD_IP);
+        scene.announceAt(2, 2, POD);
+        listed(POD);
+        listed();
+
+        attached(POD, POD_IP);
+
+        assertThat(locals()).doesNotContain(POD.toString());
+    }
+
+    @Test
     void aYieldedAddressIsOursAgainWhenTheBridgeListsIt() {
         attached(POD, POD_IP);
         scene.announceAt(2, 2, POD);

@@ -161,7 +161,7 @@ public final class GuestPorts implements GuestPort.Admission, Closeable {
         boolean isLocal = now.local().containsKey(mac);
         boolean isRemote = now.remote().containsKey(mac);
         if (guest.isActive()) {
-            return now.yielded().contains(mac) || (isLocal && isRemote) ? State.VACANT : State.ACTIVE;
+            return now.hasLeft(mac) || (isLocal && isRemote) ? State.VACANT : State.ACTIVE;
         }
         if (!isRemote
                 && node.route()
