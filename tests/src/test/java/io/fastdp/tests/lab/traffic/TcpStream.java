@@ -11,20 +11,24 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** One TCP connection that keeps sending full-size segments, which its server echoes, until it is closed. */
 public final class TcpStream implements AutoCloseable {
     private static final int BLOCK = 8192;
     private static final Duration PAUSE = Duration.ofMillis(20);
 
+    private final List<TestPod> ends;
     private final Socket client;
     private final Socket server;
     private final AtomicLong echoedBlocks = new AtomicLong();
     private volatile IOException failure;
 
-    private TcpStream(Socket client, Socket server) {
+    private TcpStream(List<TestPod> ends, Socket client, Socket server) {
+        this.ends = ends;
         this.client = client;
         this.server = server;
     }
@@ -49,7 +53,7 @@ public final class TcpStream implements AutoCloseable {
                 socket.connect(dialled, limit);
                 return socket;
             });
-            TcpStream stream = new TcpStream(client, listener.accept());
+            TcpStream stream = new TcpStream(List.of(from, to), client, listener.accept());
             Thread thread = new Thread(stream::run, "tcp-stream");
             thread.setDaemon(true);
             thread.start();
@@ -88,12 +92,22 @@ public final class TcpStream implements AutoCloseable {
     /** Waits until some more blocks have been echoed. It fails if the connection is broken. */
     public void awaitProgress(Supplier<String> describe) {
         long wanted = echoedBlocks.get() + 3;
-        Await.until("progress of the TCP stream", Lab.COMMAND_LIMIT, describe, () -> {
+        Await.until("progress of the TCP stream", Lab.COMMAND_LIMIT, () -> sockets() + describe.get(), () -> {
             if (failure != null) {
                 throw new AssertionError("the TCP stream is broken: " + describe.get(), failure);
             }
             return echoedBlocks.get() >= wanted;
         });
+    }
+
+    /** The queues, timers and neighbours of both ends, which show the direction that has stalled. */
+    private String sockets() {
+        return ends.stream()
+                .map(end -> end + ":\n"
+                        + end.run("ss", "-tino", "sport = :%d or dport = :%1$d".formatted(client.getLocalPort()))
+                                .output()
+                        + end.run("ip", "neigh").output())
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     /** Resets the connection, so that no packet of it follows. */
