@@ -12,6 +12,7 @@ import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -127,9 +128,17 @@ public final class AttachExecutor implements BridgePorts, Closeable {
     @Override
     public CompletionStage<AttachResult> attach(InterfaceRequest wanted, BooleanSupplier awaited) {
         return whenFree(awaited, attacher -> {
-            AttachResult made = attacher.attach(wanted, awaited);
-            host.attached().attached(made.attachment());
-            return made;
+            List<String> begun = new ArrayList<>();
+            try {
+                AttachResult made = attacher.attach(wanted, awaited, hostLink -> {
+                    host.attached().beginAttachment(hostLink);
+                    begun.add(hostLink);
+                });
+                host.attached().attached(made.attachment());
+                return made;
+            } finally {
+                begun.forEach(host.attached()::endAttachment);
+            }
         });
     }
 

@@ -1,7 +1,9 @@
 package io.fastdp.controller.attach;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Multiset;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.netlink.MacAddress;
@@ -14,7 +16,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,12 +34,16 @@ public final class AttachedContainers {
     private final EventSink events;
     private final AddressOwnership ownership;
     private final List<Listener> listeners = new ArrayList<>();
-    /** The attachments by the name of their host end. Guarded by {@code this}, like the next field. */
+    /** The attachments by the name of their host end. Guarded by {@code this}, like the next three fields. */
     private final Map<String, Attachment> known = new HashMap<>();
 
-    /** Host ends that changed after the current scan began, for which the scan's result is stale. */
-    private final Set<String> changed = new HashSet<>();
+    /** The host ends whose attachment is in progress. */
+    private final Multiset<String> incomplete = HashMultiset.create();
 
+    /** The running scans by number, each with the host ends that have changed since it began. Its result is stale for those. */
+    private final NavigableMap<Long, Set<String>> scans = new TreeMap<>();
+
+    private long lastScan;
     private volatile List<Attachment> published = List.of();
 
     /** Receives the list after each change, in order. */
@@ -92,31 +100,65 @@ public final class AttachedContainers {
         listeners.forEach(Listener::repair);
     }
 
+    /**
+     * Hides a port from the scans until {@link #endAttachment}. Before it has its alias, the port of a migration's target looks like an
+     * ordinary container with the guest's addresses, and announcing it would take the traffic from the running guest.
+     */
+    synchronized void beginAttachment(String hostLink) {
+        incomplete.add(hostLink);
+    }
+
+    /** Call this once for each {@link #beginAttachment}, also after a failure. */
+    synchronized void endAttachment(String hostLink) {
+        incomplete.remove(hostLink);
+        markChanged(hostLink);
+    }
+
+    private void markChanged(String hostLink) {
+        scans.values().forEach(changed -> changed.add(hostLink));
+    }
+
     synchronized void attached(Attachment one) {
         known.put(one.hostLink(), one);
-        changed.add(one.hostLink());
+        markChanged(one.hostLink());
         republish();
     }
 
     synchronized void detached(String hostLink) {
         known.remove(hostLink);
-        changed.add(hostLink);
+        markChanged(hostLink);
         republish();
     }
 
-    /** Replaces the list with the result of a scan. Only one thread at a time may call this. */
+    /** Replaces the list with the result of a scan, unless a scan that began later has already done so. */
     public void search(Search search) throws IOException {
-        synchronized (this) {
-            changed.clear();
+        long scan = beginScan();
+        try {
+            applyScan(scan, search.run());
+        } finally {
+            synchronized (this) {
+                scans.remove(scan);
+            }
         }
-        List<Attachment> found = search.run();
-        synchronized (this) {
-            known.keySet().retainAll(changed);
-            found.stream()
-                    .filter(each -> !changed.contains(each.hostLink()))
-                    .forEach(each -> known.put(each.hostLink(), each));
-            publish();
+    }
+
+    private synchronized long beginScan() {
+        scans.put(++lastScan, new HashSet<>());
+        return lastScan;
+    }
+
+    private synchronized void applyScan(long scan, List<Attachment> found) throws IOException {
+        Set<String> stale = scans.get(scan);
+        if (stale == null) {
+            return;
         }
+        scans.headMap(scan).clear();
+        stale.addAll(incomplete);
+        known.keySet().retainAll(stale);
+        found.stream()
+                .filter(each -> !stale.contains(each.hostLink()))
+                .forEach(each -> known.put(each.hostLink(), each));
+        publish();
     }
 
     /** Publishes the list again, because the owner of an address has changed. */

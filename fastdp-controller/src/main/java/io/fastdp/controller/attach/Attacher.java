@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -75,7 +76,7 @@ public final class Attacher {
 
     /** Attaches for a caller that waits without a limit. */
     public Attachment attach(InterfaceRequest request) throws BridgeException {
-        return attach(request, () -> true).attachment();
+        return attach(request, () -> true, hostLink -> {}).attachment();
     }
 
     /**
@@ -83,13 +84,15 @@ public final class Attacher {
      * addresses.
      *
      * @param awaited checked at the end: if the caller has cancelled, all that this call added is removed again
+     * @param creating gets the name of a host end before each attempt to create it
      * @throws BridgeException with the line for the operator; nothing that this call added is left
      */
-    AttachResult attach(InterfaceRequest wanted, BooleanSupplier awaited) throws BridgeException {
+    AttachResult attach(InterfaceRequest wanted, BooleanSupplier awaited, Consumer<String> creating)
+            throws BridgeException {
         return in("attach", wanted.namespace(), namespace -> {
             Link master = bridge();
             checkMac(wanted, master, namespace);
-            Host host = hostEnd(wanted, master, namespace);
+            Host host = hostEnd(wanted, master, namespace, creating);
             List<Cidr> added = new ArrayList<>();
             try {
                 Attachment made = complete(wanted, host, master, namespace, added);
@@ -136,10 +139,12 @@ public final class Attacher {
     private record Host(String name, boolean isNew) {}
 
     /** Finds or creates an interface. */
-    private Host hostEnd(InterfaceRequest request, Link master, NetworkNamespace namespace) throws IOException {
+    private Host hostEnd(InterfaceRequest request, Link master, NetworkNamespace namespace, Consumer<String> creating)
+            throws IOException {
         // Most containers are new, so this creates the interface without searching first; the kernel reports existing
         // ones.
         String name = DeviceNames.ofContainer(request.container(), namespace, request.interfaceName());
+        creating.accept(name);
         if (!create(name, request, master, namespace)) {
             Optional<Link> present = inside(namespace, request.interfaceName(), (inside, inner) -> inner);
             if (present.isPresent()) {
@@ -147,6 +152,7 @@ public final class Attacher {
             }
             // The name is taken by another container whose id begins alike, or by another interface of this one.
             name = DeviceNames.uniqueOf(namespace, request.interfaceName());
+            creating.accept(name);
             if (!create(name, request, master, namespace)) {
                 throw new BridgeException("unable to create " + name + " and " + request.interfaceName()
                         + ": one of these interfaces exists already");

@@ -34,6 +34,18 @@ public interface PortAttacher {
      */
     void pinMac(Link hostEnd, MacAddress container) throws NetlinkException;
 
+    /**
+     * Like {@link #pinMac}, for a port that was attached again. It skips the address of an absent guest, because this node would
+     * announce it.
+     */
+    default void restoreMac(Link hostEnd, MacAddress container) throws NetlinkException {
+        if (GuestPort.of(hostEnd)
+                .filter(guest -> !guest.isActive() && guest.mac().equals(container))
+                .isEmpty()) {
+            pinMac(hostEnd, container);
+        }
+    }
+
     /** Whether the port forwards received frames. */
     boolean isForwarding(Link hostEnd) throws NetlinkException;
 

@@ -293,7 +293,7 @@ public final class DeviceReconciler {
                 plug.attach(port, bridge, Attachment.isHairpin(port));
                 route.links().setUp(port.index());
                 new AttachmentSearch(route)
-                        .visit(List.of(port), (hostEnd, inside, inner) -> plug.pinMac(hostEnd, inner.mac()));
+                        .visit(List.of(port), (hostEnd, inside, inner) -> plug.restoreMac(hostEnd, inner.mac()));
                 backoff.repaired(List.of(port.name()));
             } catch (NetlinkException e) {
                 if (!e.is(Errno.ENODEV)) {

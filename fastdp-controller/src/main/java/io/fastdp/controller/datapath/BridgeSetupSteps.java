@@ -162,7 +162,7 @@ public final class BridgeSetupSteps {
                 }
             }
         }
-        new AttachmentSearch(route).visit(loose, (hostEnd, inside, inner) -> plug.pinMac(hostEnd, inner.mac()));
+        new AttachmentSearch(route).visit(loose, (hostEnd, inside, inner) -> plug.restoreMac(hostEnd, inner.mac()));
     }
 
     /** Sets up the devices of one data path. */

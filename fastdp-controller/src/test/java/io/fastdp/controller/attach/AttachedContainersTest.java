@@ -62,6 +62,38 @@ class AttachedContainersTest {
     }
 
     @Test
+    void aSearchIsDiscardedIfALaterOneEndsFirst() throws IOException {
+        list.search(() -> {
+            list.attached(pod("new"));
+            list.search(() -> List.of(pod("new")));
+            return List.of(pod("old"));
+        });
+
+        assertThat(told).containsExactly("new", "new");
+    }
+
+    @Test
+    void aSearchThatOverlapsAFailedAttachmentOmitsItsPort() throws IOException {
+        list.beginAttachment("failed");
+        list.search(() -> {
+            list.endAttachment("failed");
+            return List.of(pod("failed"), pod("other"));
+        });
+
+        assertThat(told).containsExactly("other");
+    }
+
+    @Test
+    void aRepeatedAttachmentKeepsItsContainerInTheList() throws IOException {
+        list.attached(pod("a"));
+        list.beginAttachment("a");
+
+        list.search(() -> List.of(pod("a")));
+
+        assertThat(told).containsExactly("a", "a");
+    }
+
+    @Test
     void aSearchThatFailsChangesNothing() {
         list.attached(pod("a"));
 

@@ -211,12 +211,14 @@ class AttacherKernelTest {
     @Test
     void anInterfaceOfACallerThatLeftIsRemovedIfItIsNew() throws IOException {
         InterfaceRequest request = TestNode.request(container, "10.32.0.5/12");
-        assertThatThrownBy(() -> node.namespace.call(() -> node.attacher().attach(request, () -> false)))
+        assertThatThrownBy(
+                        () -> node.namespace.call(() -> node.attacher().attach(request, () -> false, hostLink -> {})))
                 .hasMessageContaining("was ready too late");
         assertThat(ports()).containsExactly(DeviceNames.ROUTER_PORT);
 
         Attachment made = attach(request);
-        assertThatThrownBy(() -> node.namespace.call(() -> node.attacher().attach(request, () -> false)))
+        assertThatThrownBy(
+                        () -> node.namespace.call(() -> node.attacher().attach(request, () -> false, hostLink -> {})))
                 .hasMessageContaining("was ready too late");
 
         assertThat(ports()).contains(made.hostLink());

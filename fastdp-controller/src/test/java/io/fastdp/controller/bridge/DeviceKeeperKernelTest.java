@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.controller.attach.Attacher;
+import io.fastdp.controller.attach.GuestPort;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.selection.DataPathSelector;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.RepairBackoff;
+import io.fastdp.controller.device.TestNode;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.KernelFeature;
@@ -194,6 +196,25 @@ public class DeviceKeeperKernelTest {
 
         assertThat(link("vethwepl2").master()).contains(link("weave").index());
         assertThat(link("vethwepl2").isUp()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(GuestPort.State.class)
+    void reattachedPortGetsItsGuestsForwardingEntryOnlyIfItIsActive(GuestPort.State state) throws IOException {
+        MacAddress guest = MacAddress.parse("0a:58:0a:2f:00:05");
+        try (TestNode other = new TestNode();
+                NetworkNamespace launcher = NetworkNamespace.ofProcess(other.container())) {
+            route.links()
+                    .create(LinkSpec.veth(
+                            "vethwepl1", LinkSpec.peer("eth0").withMac(guest).inNamespace(launcher)));
+            route.links().setAlias(link("vethwepl1").index(), "fastdp:vm" + " ".repeat(8) + state.code() + "=" + guest);
+
+            look();
+
+            assertThat(link("vethwepl1").master()).contains(link("weave").index());
+            assertThat(route.fdb().get(link("weave").index(), guest).isPresent())
+                    .isEqualTo(state == GuestPort.State.ACTIVE);
+        }
     }
 
     private Map<BridgeOption, Boolean> bridgeOptions() throws IOException {
