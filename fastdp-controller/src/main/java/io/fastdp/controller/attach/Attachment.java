@@ -159,7 +159,7 @@ public record Attachment(
     Attachment withoutAbsentGuest() {
         return guest.filter(it -> !it.isActive())
                 .map(absent -> restrictedTo(
-                        mac.equals(absent.mac()) ? MacAddress.ZERO : mac,
+                        absent.withholds(mac) ? MacAddress.ZERO : mac,
                         address -> !absent.addresses().contains(address)))
                 .orElse(this);
     }

@@ -90,6 +90,11 @@ public record GuestPort(MacAddress mac, Set<InetAddress> addresses, State state)
         return state == State.ACTIVE;
     }
 
+    /** Whether the address belongs to a guest that is not here, so that this node must not announce it. */
+    boolean withholds(MacAddress address) {
+        return !isActive() && mac.equals(address);
+    }
+
     public boolean isOnStandby() {
         return state == State.STANDBY;
     }

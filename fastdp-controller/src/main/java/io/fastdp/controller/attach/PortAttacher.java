@@ -35,15 +35,17 @@ public interface PortAttacher {
     void pinMac(Link hostEnd, MacAddress container) throws NetlinkException;
 
     /**
-     * Like {@link #pinMac}, for a port that was attached again. It skips the address of an absent guest, because this node would
-     * announce it.
+     * Like {@link #pinMac}, for ports that were attached again. It skips the address of an absent guest, because this
+     * node would announce it.
      */
-    default void restoreMac(Link hostEnd, MacAddress container) throws NetlinkException {
-        if (GuestPort.of(hostEnd)
-                .filter(guest -> !guest.isActive() && guest.mac().equals(container))
-                .isEmpty()) {
-            pinMac(hostEnd, container);
-        }
+    default void restoreMacs(RouteNetlink route, List<Link> ports) throws IOException {
+        new AttachmentSearch(route).visit(ports, (hostEnd, inside, inner) -> {
+            if (GuestPort.of(hostEnd)
+                    .filter(guest -> guest.withholds(inner.mac()))
+                    .isEmpty()) {
+                pinMac(hostEnd, inner.mac());
+            }
+        });
     }
 
     /** Whether the port forwards received frames. */

@@ -1,7 +1,6 @@
 package io.fastdp.controller.bridge;
 
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.attach.AttachmentSearch;
 import io.fastdp.controller.attach.PortAttacher;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeState;
@@ -292,8 +291,7 @@ public final class DeviceReconciler {
             try {
                 plug.attach(port, bridge, Attachment.isHairpin(port));
                 route.links().setUp(port.index());
-                new AttachmentSearch(route)
-                        .visit(List.of(port), (hostEnd, inside, inner) -> plug.restoreMac(hostEnd, inner.mac()));
+                plug.restoreMacs(route, List.of(port));
                 backoff.repaired(List.of(port.name()));
             } catch (NetlinkException e) {
                 if (!e.is(Errno.ENODEV)) {

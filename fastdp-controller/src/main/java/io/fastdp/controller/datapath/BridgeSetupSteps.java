@@ -1,7 +1,6 @@
 package io.fastdp.controller.datapath;
 
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.attach.AttachmentSearch;
 import io.fastdp.controller.attach.PortAttacher;
 import io.fastdp.controller.device.BridgeFeature;
 import io.fastdp.controller.device.DeviceNames;
@@ -162,7 +161,7 @@ public final class BridgeSetupSteps {
                 }
             }
         }
-        new AttachmentSearch(route).visit(loose, (hostEnd, inside, inner) -> plug.restoreMac(hostEnd, inner.mac()));
+        plug.restoreMacs(route, loose);
     }
 
     /** Sets up the devices of one data path. */

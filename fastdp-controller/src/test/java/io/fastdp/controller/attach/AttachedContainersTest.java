@@ -14,12 +14,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AttachedContainersTest {
-    private final List<String> told = new ArrayList<>();
+    private final List<String> published = new ArrayList<>();
     private final AttachedContainers list = new AttachedContainers(event -> {}, AddressOwnership.UNGUARDED);
 
     @BeforeEach
     void listen() {
-        list.follow(all -> told.add(
+        list.follow(all -> published.add(
                 String.join(" ", all.stream().map(Attachment::hostLink).sorted().toList())));
     }
 
@@ -29,7 +29,7 @@ class AttachedContainersTest {
         list.attached(pod("c"));
         list.detached("a");
 
-        assertThat(told).containsExactly("a b", "a b c", "b c");
+        assertThat(published).containsExactly("a b", "a b c", "b c");
     }
 
     @Test
@@ -38,7 +38,7 @@ class AttachedContainersTest {
 
         list.attached(pod("c"));
 
-        assertThat(told).containsExactly("a b c");
+        assertThat(published).containsExactly("a b c");
     }
 
     @Test
@@ -46,7 +46,7 @@ class AttachedContainersTest {
         list.attached(pod("a"));
         list.search(() -> List.of(pod("b")));
 
-        assertThat(told).last().isEqualTo("b");
+        assertThat(published).last().isEqualTo("b");
     }
 
     @Test
@@ -58,7 +58,7 @@ class AttachedContainersTest {
             return List.of(pod("old"), pod("other"));
         });
 
-        assertThat(told).last().isEqualTo("new other");
+        assertThat(published).last().isEqualTo("new other");
     }
 
     @Test
@@ -69,7 +69,7 @@ class AttachedContainersTest {
             return List.of(pod("old"));
         });
 
-        assertThat(told).containsExactly("new", "new");
+        assertThat(published).containsExactly("new", "new");
     }
 
     @Test
@@ -80,7 +80,7 @@ class AttachedContainersTest {
             return List.of(pod("failed"), pod("other"));
         });
 
-        assertThat(told).containsExactly("other");
+        assertThat(published).containsExactly("other");
     }
 
     @Test
@@ -90,7 +90,7 @@ class AttachedContainersTest {
 
         list.search(() -> List.of(pod("a")));
 
-        assertThat(told).containsExactly("a", "a");
+        assertThat(published).containsExactly("a", "a");
     }
 
     @Test
@@ -103,7 +103,7 @@ class AttachedContainersTest {
                 .hasMessage("no");
         list.attached(pod("b"));
 
-        assertThat(told).containsExactly("a", "a b");
+        assertThat(published).containsExactly("a", "a b");
     }
 
     private static Attachment pod(String hostLink) {
