@@ -2,6 +2,7 @@ package io.fastdp.controller.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
@@ -59,9 +60,12 @@ class DeferredWriterTest {
             }
         });
 
+        Stopwatch closing = Stopwatch.createStarted();
         writer.close();
+        Duration waited = closing.elapsed();
         Uninterruptibles.joinUninterruptibly(writing.join(), Duration.ofMinutes(1));
 
+        assertThat(waited).as("the time that a sync on a busy node gets").isGreaterThan(Duration.ofSeconds(2));
         assertThat(file().read()).hasValue(OLD);
         assertThat(problems.all())
                 .extracting(Problem::text)
