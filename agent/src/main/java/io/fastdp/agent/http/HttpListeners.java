@@ -200,7 +200,11 @@ final class HttpListeners implements AutoCloseable {
     public void close() {
         servers.forEach(server -> server.close().awaitUninterruptibly(CLOSE_MILLIS));
         clients.close().awaitUninterruptibly(CLOSE_MILLIS);
-        group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS);
+        // A busy loop may not have closed the sockets yet, and must not accept a client while it shuts down.
+        Threads.executeOrDrop(group, () -> {
+            var unused = group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        });
+        group.terminationFuture().awaitUninterruptibly(CLOSE_MILLIS);
         sockets.forEach(HttpListeners::remove);
         sockets.clear();
     }

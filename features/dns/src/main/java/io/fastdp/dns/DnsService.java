@@ -261,6 +261,9 @@ public final class DnsService implements AutoCloseable {
         standby.close();
         save();
         clients.close();
-        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        // A busy loop may not have closed the sockets yet, and must not accept a client while it shuts down.
+        Threads.executeOrDrop(loop, () -> {
+            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        });
     }
 }

@@ -45,7 +45,9 @@ public final class NettyTransport implements MeshTransport {
     private static final int ACCEPT_BURST = 20;
 
     private static final Duration ACCEPT_REFILL = Duration.ofMillis(50);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    /** How long a busy loop gets to release the port, which the caller may want to bind again at once. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
     private static final int BACKLOG = 128;
 
     private final EventLoopGroup group;
@@ -170,11 +172,21 @@ public final class NettyTransport implements MeshTransport {
 
     @Override
     public void close() {
-        channels.forEach(Channel::close);
-        group.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        if (!loop.inEventLoop()) {
+        if (loop.inEventLoop()) {
+            shutDown();
+        } else {
+            scheduler.execute(this::shutDown);
             group.terminationFuture().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
         }
+    }
+
+    /**
+     * Runs on the loop, so that the listening sockets are closed first. If a loop that is shutting down accepts a
+     * connection, netty refuses to register it, and logs a warning.
+     */
+    private void shutDown() {
+        channels.forEach(Channel::close);
+        group.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Hands over each accepted connection; one object serves them all. */
