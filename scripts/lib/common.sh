@@ -52,12 +52,13 @@ want() {
 # Root in a container may lack the capabilities, so the kernel is asked.
 may_create_namespaces() { unshare --mount --net sh -c 'mount -t tmpfs tmpfs /mnt' 2>/dev/null; }
 
-# Opening for writing would create a missing file.
-kvm_opens() { [ -c /dev/kvm ] && (: <>/dev/kvm) 2>/dev/null; }
+# Whether KVM can be opened and has hardware virtualization. Without the latter, a paravirtual backend such as PVM still creates
+# a guest, but emulates its kernel until an instruction fails, and QEMU then hangs. Opening for writing would create a missing file.
+has_kvm() { grep -Eq '^flags.* (vmx|svm)( |$)' /proc/cpuinfo && [ -c /dev/kvm ] && (: <>/dev/kvm) 2>/dev/null; }
 
 # In a virtual machine, the device may open although it cannot create a guest. This needs QEMU.
 kvm_works() {
-    kvm_opens && echo quit | qemu-system-x86_64 -accel kvm -cpu host -nodefaults -display none -monitor stdio >/dev/null 2>&1
+    has_kvm && echo quit | qemu-system-x86_64 -accel kvm -cpu host -nodefaults -display none -monitor stdio >/dev/null 2>&1
 }
 
 # Prints those of the packages that apt can install. Ubuntu has no user-mode-linux, for example.
