@@ -6,8 +6,10 @@ import static io.fastdp.tests.lab.guest.LauncherCluster.MAC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.guest.LauncherCluster;
@@ -124,18 +126,14 @@ class LauncherMigrationIT {
     @Thorough
     @NotInMain("A password turns direct routing off.")
     void connectionsSurviveWithTheFastPaths() throws IOException {
-        boot("EBPF=1", "DIRECT_ROUTING=1");
-        // A real guest is still booting when its node notices that the pod has passed the address on, and stops routing
-        // it directly.
-        Await.until(
-                "the scan",
-                Lab.COMMAND_LIMIT,
-                cluster::logs,
-                () -> !cluster.node(2)
-                        .node()
-                        .run("ip", "neigh", "show", ADDRESS)
-                        .output()
-                        .contains("PERMANENT"));
+        cluster.start("EBPF=1", "DIRECT_ROUTING=1");
+        current = cluster.launch(1);
+        awaitDirectRoutingOfTheAddress(true);
+        startGuest();
+        // A real guest is still booting when its node notices that the pod has passed the address on. The nodes then
+        // stop
+        // routing it directly, each at its own time.
+        awaitDirectRoutingOfTheAddress(false);
         Await.until(
                 "direct routing",
                 Lab.COMMAND_LIMIT,
@@ -254,9 +252,27 @@ class LauncherMigrationIT {
     private void boot(String... variables) throws IOException {
         cluster.start(variables);
         current = cluster.launch(1);
+        startGuest();
+    }
+
+    private void startGuest() {
         assertThat(Lab.run(current.name(), "ip", "route").output()).contains("default via " + GATEWAY);
         guest.plugInto(current.bind());
         Lab.ipIn(NamespaceGuest.NAME, "route add default via " + GATEWAY);
+    }
+
+    private void awaitDirectRoutingOfTheAddress(boolean expected) {
+        for (int number = 1; number <= 3; number++) {
+            Node node = cluster.node(number).node();
+            Await.until(
+                    (expected ? "direct routing of " : "the end of direct routing of ") + ADDRESS + " on " + node,
+                    Lab.COMMAND_LIMIT,
+                    cluster::logs,
+                    () -> {
+                        CommandResult table = node.run("nft", "list", "table", "netdev", "fastdp-direct");
+                        return table.succeeded() && table.output().contains(ADDRESS) == expected;
+                    });
+        }
     }
 
     private void connectClients() {
