@@ -45,6 +45,14 @@ class FaultPlansIT {
         run("lost-gateway", "nodes 3 no-openvswitch; fill; stop 3 kill; delete-device 3 weave; wipe 3; check");
     }
 
+    @Test
+    @Thorough
+    void fastPathReturnsWhenTheTranslationOfAMeshConnectionEnds() {
+        run(
+                "source-nat",
+                "nodes 2 no-openvswitch; fill; check; change-host 1 source-nat; restart 1 term; sleep 5; check");
+    }
+
     private static void run(String name, String plan) {
         try (PlanRun run = new PlanRun(name, Plan.parse(plan), Environment::program)) {
             run.assertPasses();

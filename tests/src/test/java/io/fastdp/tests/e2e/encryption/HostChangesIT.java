@@ -2,10 +2,6 @@ package io.fastdp.tests.e2e.encryption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.conntrack.ConnectionFilter;
-import io.fastdp.netlink.conntrack.ConntrackNetlink;
-import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
@@ -16,6 +12,7 @@ import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.faults.Conntrack;
 import io.fastdp.tests.lab.faults.HostChange;
 import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.Need;
@@ -24,7 +21,6 @@ import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.MarkedDatagrams;
 import io.fastdp.tests.lab.traffic.PayloadWatch;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -60,7 +56,7 @@ class HostChangesIT {
                 for (Node node : nodes) {
                     change.make(node);
                     // ESP is then a new connection too, as after ten idle minutes.
-                    flushConntrack(node);
+                    Conntrack.flush(node);
                 }
                 assertThat(datagrams.send()).as("arrival after %s", change).isTrue();
                 nodes.forEach(change::undo);
@@ -72,16 +68,6 @@ class HostChangesIT {
 
             HostChange.FLUSH_POLICIES.make(nodes.get(0));
             assertThat(datagrams.send()).as("arrival without policies").isFalse();
-        }
-    }
-
-    private static void flushConntrack(Node node) throws IOException {
-        try (ConntrackNetlink conntrack = node.inside(() -> ConntrackNetlink.open(NetlinkKernel.host()))) {
-            List<TrackedConnection> entries = new ArrayList<>();
-            conntrack.forEach(ConnectionFilter.ALL, entries::add);
-            for (TrackedConnection entry : entries) {
-                conntrack.delete(entry);
-            }
         }
     }
 

@@ -3,15 +3,14 @@ package io.fastdp.tests.e2e.policy;
 import static io.fastdp.tests.lab.policy.BuildJobNetwork.resolve;
 
 import io.fastdp.kubernetes.testing.FakeApiServer;
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.faults.Conntrack;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
-import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.BuildJobNetwork;
 import io.fastdp.tests.lab.policy.ForbiddenConnections;
 import io.fastdp.tests.lab.policy.LabDnsServer;
@@ -154,12 +153,7 @@ class ClusterPolicyFaultsIT {
                                 .run("nft", "list chain inet fastdp-policy egress")
                                 .succeeded());
             }
-            case LOST_CONNECTIONS -> {
-                try (NetworkNamespace node =
-                        NetworkNamespace.ofPath(kubernetes.node().namespace())) {
-                    AgentlessPolicyCluster.endConnections(node);
-                }
-            }
+            case LOST_CONNECTIONS -> Conntrack.flush(kubernetes.node());
             case POD_COMES_AND_GOES -> {
                 kubernetes.run("build-1");
                 assertRulesHold();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.netlink.MacAddress;
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.policy.testing.PolicyModel;
 import io.fastdp.policy.testing.RandomObjects;
 import io.fastdp.policy.testing.SimulatedCluster;
@@ -16,8 +15,8 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.faults.Conntrack;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
-import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.BuildJobNetwork;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
 import io.fastdp.tests.lab.policy.ProbeRunner;
@@ -71,7 +70,7 @@ class DatapathClusterPolicyIT {
                     ipvsadm -A -u %1$s:53; ipvsadm -a -u %1$s:53 -r %2$s:%3$d -m; sysctl -qw net.ipv4.vs.conntrack=1
                     """.formatted(SERVICE, network.dnsPod().address(), BuildJobNetwork.TARGET_PORT))
                     .orFail();
-            endConnections(node);
+            Conntrack.flush(node);
             network.inPod(() -> network.outside()
                     .assertOnlyLastIsReached(
                             BuildJobNetwork.resolve("5001.no.test"), BuildJobNetwork.resolve("5002.ok.test")));
@@ -180,17 +179,11 @@ class DatapathClusterPolicyIT {
         node.delete("barrier");
     }
 
-    private static void endConnections(Node node) throws IOException {
-        try (NetworkNamespace namespace = NetworkNamespace.ofPath(node.namespace())) {
-            AgentlessPolicyCluster.endConnections(namespace);
-        }
-    }
-
     private List<ConnectionProbe> mismatches(List<KubernetesNode> nodes, List<ConnectionProbe> probes)
             throws IOException {
         Lab lab = nodes.get(0).lab();
         for (KubernetesNode each : nodes) {
-            endConnections(each.node());
+            Conntrack.flush(each.node());
         }
         List<ConnectionProbe> raw =
                 probes.stream().filter(probe -> probe.protocol().equals("SCTP")).toList();

@@ -2,14 +2,13 @@ package io.fastdp.tests.e2e.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.faults.Conntrack;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
-import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
 import io.fastdp.tests.lab.policy.EchoConnection;
@@ -18,7 +17,6 @@ import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.run.MainSmoke;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -87,10 +85,7 @@ class ServicePolicyIT {
                 kubernetes.lab(), client.toString(), service.pod().toString(), dialled, SimulatedKubeProxy.TARGET)) {
             assertThat(connection.ask()).isEqualTo(Outcome.ANSWERED);
 
-            try (NetworkNamespace node = NetworkNamespace.ofPath(
-                    Path.of("/run/netns", kubernetes.node().toString()))) {
-                AgentlessPolicyCluster.endConnections(node);
-            }
+            Conntrack.flush(kubernetes.node());
 
             assertThat(connection.ask()).isNotEqualTo(Outcome.LOST);
         }

@@ -33,7 +33,7 @@ final class RecoverySteps {
     /** Repairs the switch and the cards, starts all agents, and waits for the mesh. The agents must repair the rest. */
     void heal() {
         cluster.underlay().restore();
-        cluster.hosts().forEach(host -> host.undoChange(change -> !withstands(host, change)));
+        cluster.hosts().forEach(this::undoHarmfulChanges);
         cluster.hosts().forEach(host -> host.agent().launch());
         for (Host host : cluster.hosts()) {
             if (host.mtu("eth0") != FaultCluster.MTU) {
@@ -56,6 +56,14 @@ final class RecoverySteps {
         run.containers().onHealed();
         run.hosts().onHealed();
         healedAt = System.nanoTime();
+    }
+
+    private void undoHarmfulChanges(Host host) {
+        host.undoChange(change -> !withstands(host, change));
+        // A peer refuses VXLAN from another address than that of the mesh connection, and so keeps using sleeve.
+        if (host.hasSecondAddress() && !withstands(host, HostChange.SOURCE_NAT)) {
+            HostChange.endTranslatedConnections(host.node());
+        }
     }
 
     /** Whether all invariants must hold while the change lasts. */

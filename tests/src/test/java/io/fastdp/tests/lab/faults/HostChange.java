@@ -1,7 +1,10 @@
 package io.fastdp.tests.lab.faults;
 
+import com.google.common.net.InetAddresses;
+import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import java.net.InetAddress;
 
 /**
  * A change of a host's NAT rules, addresses or routes that affects its VXLAN packets. In the commands, {@code OWN} is
@@ -85,6 +88,15 @@ public enum HostChange {
 
     public void undo(Node node) {
         run(node, "ip neigh flush to OTHER nud all; " + undo);
+    }
+
+    /** Ends the connections that a NAT rule has given the second address. Conntrack keeps translating them after {@link #undo}. */
+    public static void endTranslatedConnections(Node node) {
+        InetAddress second = InetAddresses.forString(secondAddress(node));
+        Conntrack.delete(
+                node,
+                each -> each.has(TrackedConnection.SOURCE_NAT)
+                        && each.reply().destination().equals(second));
     }
 
     /** Whether a line of {@code nft list tables} names the table that holds a change's rule. */

@@ -1,9 +1,5 @@
 package io.fastdp.tests.lab.policy;
 
-import io.fastdp.netlink.NetworkNamespace;
-import io.fastdp.netlink.conntrack.ConnectionFilter;
-import io.fastdp.netlink.conntrack.ConntrackNetlink;
-import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.policy.AttachedContainer;
 import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyEvaluator;
@@ -12,10 +8,10 @@ import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.kernel.KernelTables;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.testing.SimulatedCluster;
+import io.fastdp.tests.lab.faults.Conntrack;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -100,18 +96,7 @@ public final class AgentlessPolicyCluster implements Closeable {
     /** Ends all connections of pods, so that what comes next is new. */
     public void endConnections() throws IOException {
         for (String node : states.keySet()) {
-            endConnections(network.namespace("node:" + node));
-        }
-    }
-
-    /** Makes the kernel of a node forget all connections. */
-    public static void endConnections(NetworkNamespace node) throws IOException {
-        try (ConntrackNetlink conntrack = ConntrackNetlink.open(node.kernel())) {
-            List<TrackedConnection> tracked = new ArrayList<>();
-            conntrack.forEach(ConnectionFilter.ALL, tracked::add);
-            for (TrackedConnection each : tracked) {
-                conntrack.delete(each);
-            }
+            Conntrack.flush(network.namespace("node:" + node));
         }
     }
 

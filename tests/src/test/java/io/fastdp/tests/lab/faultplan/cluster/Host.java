@@ -125,7 +125,7 @@ public final class Host {
         }
     }
 
-    boolean hasSecondAddress() {
+    public boolean hasSecondAddress() {
         return hasSecondAddress;
     }
 
