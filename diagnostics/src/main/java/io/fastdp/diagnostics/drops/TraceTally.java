@@ -132,7 +132,7 @@ final class TraceTally {
             return isHostsCopy || isAutoconfiguration ? Optional.empty() : Optional.of(plain);
         }
         return switch (own.get()) {
-            case REFLECTED, PROBES, STANDBY, MULTICAST, EBPF, EBPF_ON_BRIDGE -> Optional.empty();
+            case REFLECTED, PROBES, STANDBY, SPLIT_HORIZON, MULTICAST, EBPF, EBPF_ON_BRIDGE -> Optional.empty();
             case SOURCES, GATEWAY -> Optional.of(LossCause.FORGED_SOURCE);
             case POLICY ->
                 flow.isFlooded() && flow.port() == 0 && flow.protocol() != EtherTypes.ARP

@@ -20,6 +20,7 @@ import java.util.List;
 /** The registry of all nftables tables that an agent may create. An entry has one table in each of its families. */
 public enum AgentTable {
     VXLAN("fastdp-vxlan", Scope.DATA_PATH, Protection.PERSISTENT_OWNER, IP, IP6),
+    SPLIT_HORIZON("fastdp-split-horizon", Scope.DATA_PATH, Protection.TEMPORARY_OWNER, IP, IP6),
     IPSEC("fastdp-ipsec", Scope.DATA_PATH, Protection.PERSISTENT_OWNER_OR_AUDIT, IP, IP6),
     OFFLOAD("fastdp-offload", Scope.DATA_PATH, Protection.PERSISTENT_OWNER_OR_AUDIT, NETDEV),
     REFLECTED("fastdp-reflected", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),

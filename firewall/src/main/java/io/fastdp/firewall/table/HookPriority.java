@@ -86,6 +86,8 @@ public enum HookPriority {
     VXLAN_SENDERS(AgentTable.VXLAN, Layer.IP, 200, INPUT),
     /** After the filters. A packet that a later chain drops never reaches the eBPF programs. */
     EBPF(AgentTable.EBPF, Layer.IP, 200, FORWARD),
+    /** After the check of the sender. */
+    SPLIT_HORIZON(AgentTable.SPLIT_HORIZON, Layer.IP, 210, INPUT),
     /** After the rules of other programs. */
     SECONDARY_LAST(AgentTable.SECONDARY, Layer.IP, 10_000, PREROUTING, FORWARD),
     /** After all rules that translate or reroute a packet in these hooks. */

@@ -66,12 +66,20 @@ public final class Cluster implements AutoCloseable {
 
     /** Nodes 1, 2 and 3, where 1 and 3 reach only 2. */
     public static Cluster startLine(String... flags) {
-        return startStar(3, "fastdp", flags);
+        return startLine(Lab.open(), flags);
+    }
+
+    public static Cluster startLine(Lab lab, String... flags) {
+        return startStar(lab, 3, "fastdp", flags);
     }
 
     /** Nodes 1 to {@code size}, where all others reach only 2. */
     public static Cluster startStar(int size, String overlay, String... flags) {
-        return start(new Cluster(Lab.open(), size, flags), cluster -> {
+        return startStar(Lab.open(), size, overlay, flags);
+    }
+
+    private static Cluster startStar(Lab lab, int size, String overlay, String... flags) {
+        return start(new Cluster(lab, size, flags), cluster -> {
             for (int number = 3; number <= size; number++) {
                 cluster.lab.cut(cluster.node(1), cluster.node(number));
             }

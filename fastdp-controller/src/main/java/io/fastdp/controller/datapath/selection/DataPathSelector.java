@@ -245,7 +245,8 @@ public final class DataPathSelector {
                 new OpenvswitchDataPath(
                         devices, upcalls.orElseThrow(), kernel, cleartext, events, problems, counters, parts);
             case VXLAN ->
-                new VxlanDataPath(devices, route, cleartext, mesh.password().isPresent(), events, parts);
+                new VxlanDataPath(
+                        devices, kernel, route, cleartext, mesh.password().isPresent(), events, parts);
             case BRIDGE -> new SleeveDataPath(devices, cleartext);
             case NONE -> throw new IllegalArgumentException("no data path has been selected");
         };

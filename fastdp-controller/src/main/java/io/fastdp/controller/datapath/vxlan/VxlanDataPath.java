@@ -11,6 +11,7 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
 import io.fastdp.controller.forwarding.plan.CleartextGuardPlan;
+import io.fastdp.controller.forwarding.plan.SplitHorizon;
 import io.fastdp.controller.forwarding.plan.TunnelPlan;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
@@ -18,6 +19,7 @@ import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.ReachableEndpoints;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.VportNumber;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
@@ -37,6 +39,7 @@ public final class VxlanDataPath implements DataPath {
     private final EventSink events;
     private final Closer parts;
     private final BridgeState devices;
+    private final SplitHorizonFilter splitHorizon;
 
     /** Set by {@link #openTables}, before the agent loop starts. */
     private @Nullable VxlanDeviceReconciler table;
@@ -46,6 +49,7 @@ public final class VxlanDataPath implements DataPath {
 
     public VxlanDataPath(
             BridgeState devices,
+            NetlinkKernel kernel,
             RouteNetlink route,
             CleartextAllowlist cleartext,
             boolean hasPassword,
@@ -57,6 +61,7 @@ public final class VxlanDataPath implements DataPath {
         this.events = events;
         this.parts = parts;
         this.devices = devices;
+        this.splitHorizon = parts.add(new SplitHorizonFilter(kernel));
     }
 
     @Override
@@ -97,6 +102,7 @@ public final class VxlanDataPath implements DataPath {
     @Override
     public KernelPlan plan(ForwardingState state) {
         TunnelPlan tunnels = TunnelPlan.of(state);
+        SplitHorizon horizon = SplitHorizon.of(state, tunnels);
         // A VXLAN device accepts frames from any host, so the senders are limited to the current neighbours.
         CleartextAllowlist senders = cleartext.among(state.links());
         // With a password the kernel looks up IPsec policies in any case, and only they can tell encrypted packets.
@@ -107,7 +113,10 @@ public final class VxlanDataPath implements DataPath {
                 KernelPlan.ipsec(state, senders, cleartext),
                 CleartextGuardPlan.of(state, cleartext),
                 filter,
-                () -> table().want(tunnels),
+                () -> {
+                    splitHorizon.want(horizon);
+                    table().want(tunnels);
+                },
                 ReachableEndpoints.of(state, true));
     }
 

@@ -1,11 +1,13 @@
 package io.fastdp.controller.forwarding.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.ForwardingFixture;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
+import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.netlink.xfrm.Network;
@@ -62,6 +64,43 @@ class TunnelPlanTest {
                         "2>3 2 [] [3>2]",
                         "3>1 3 [DELIVERS, BROADCASTS, HEARTBEATS] [2>3]",
                         "3>2 3 [] [2>3]");
+    }
+
+    @Test
+    void aRelayRefusesBroadcastsFromTheNeighboursToWhichItCopiesThem() {
+        scene.connect(2);
+        scene.connect(3);
+        scene.mesh("1-2 1-3");
+
+        assertThat(SplitHorizon.of(scene.state, TunnelPlan.of(scene.state)).refused())
+                .extracting(each -> text(each.id()), SplitHorizon.Arrival::sender)
+                .containsExactlyInAnyOrder(
+                        tuple("2>1", scene.linkTo(3).remote()),
+                        tuple("3>1", scene.linkTo(2).remote()));
+    }
+
+    @Test
+    void aRelayRefusesNothingFromAnAddressThatTwoNeighboursShare() {
+        scene.connect(2);
+        scene.connect(3);
+        scene.mesh("1-2 1-3");
+        VxlanPath second = scene.linkTo(2);
+
+        scene.prepare(
+                4, 4, new VxlanPath(ForwardingFixture.name(4), second.local(), second.remote(), second.udpPort()));
+
+        assertThat(SplitHorizon.of(scene.state, TunnelPlan.of(scene.state)).refused())
+                .extracting(SplitHorizon.Arrival::sender)
+                .containsExactly(scene.linkTo(3).remote());
+    }
+
+    @Test
+    void aFullMeshRefusesNoBroadcasts() {
+        scene.connect(2);
+        scene.connect(3);
+        scene.mesh("1-2 1-3 2-3");
+
+        assertThat(SplitHorizon.of(scene.state, TunnelPlan.of(scene.state))).isEqualTo(SplitHorizon.NONE);
     }
 
     /** Nodes 1 and 2 lose node 3 one after the other, and each takes the other for its relay. */

@@ -62,7 +62,9 @@ class AgentTablesIT {
         /** Only older kernels or releases have the table. {@code DirectKernelKernelTest} damages the one in use. */
         NONE,
         /** The table needs WireGuard. {@code TwoHomesIT} deletes it. */
-        WIREGUARD
+        WIREGUARD,
+        /** Only a relay has the table. {@code BroadcastLoopIT} tries to delete it. */
+        RELAY
     }
 
     private enum Damage {
@@ -93,6 +95,7 @@ class AgentTablesIT {
             case POLICY -> Setup.KUBERNETES;
             case JOINED, STANDBY, GUEST_MTU, GATEWAY -> Setup.GUESTS;
             case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
+            case SPLIT_HORIZON -> Setup.RELAY;
             case WIREGUARD -> Setup.WIREGUARD;
         };
     }
