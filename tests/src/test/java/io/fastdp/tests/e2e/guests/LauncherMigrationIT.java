@@ -131,8 +131,7 @@ class LauncherMigrationIT {
         awaitDirectRoutingOfTheAddress(true);
         startGuest();
         // A real guest is still booting when its node notices that the pod has passed the address on. The nodes then
-        // stop
-        // routing it directly, each at its own time.
+        // stop routing it directly, each at its own time.
         awaitDirectRoutingOfTheAddress(false);
         Await.until(
                 "direct routing",

@@ -2,6 +2,9 @@ package io.fastdp.tests.e2e.vxlan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.controller.forwarding.routing.TunnelId;
+import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
@@ -31,17 +34,18 @@ class BroadcastLoopIT {
                     .mapToObj(number -> cluster.node(number).pod("pod" + number, "10.32." + number + ".1/12"))
                     .toList();
             MulticastTraffic.assertEachOnce(pods);
-            int toRelay = tunnelId(cluster, 2);
-            int toLast = tunnelId(cluster, 3);
-            // A running agent would remove the filter.
+            ShortId source = shortId(cluster, 1);
+            long vni = new TunnelId(source, shortId(cluster, 2)).value();
+            String device = DeviceNames.tunnel(new TunnelId(source, shortId(cluster, 3)));
+            // A running agent would remove the tc filter.
             cluster.agent(3).kill();
             cluster.node(3)
                     .run("sh", "-ec", """
                     ip link add back up type vxlan id %d remote %s dstport 6784
-                    tc qdisc replace dev vethwe-x%06x clsact
-                    tc filter add dev vethwe-x%3$06x ingress u32 match u8 1 1 at -14 action mirred egress mirror dev back
+                    tc qdisc replace dev %s clsact
+                    tc filter add dev %3$s ingress u32 match u8 1 1 at -14 action mirred egress mirror dev back
                     """.formatted(
-                                    toRelay, underlay == Lab.Underlay.IPV6 ? relay.ipv6() : relay.address(), toLast))
+                                    vni, underlay == Lab.Underlay.IPV6 ? relay.ipv6() : relay.address(), device))
                     .orFail();
 
             MulticastTraffic.assertEachOnce(pods);
@@ -57,15 +61,10 @@ class BroadcastLoopIT {
         }
     }
 
-    /** The VNI of frames from node 1 to another node. */
-    private static int tunnelId(Cluster cluster, int destination) {
-        return shortId(cluster, 1) | shortId(cluster, destination) << 12;
-    }
-
-    private static int shortId(Cluster cluster, int number) {
+    private static ShortId shortId(Cluster cluster, int number) {
         String format = "{{range .Router.Peers}}{{if eq .Name \"%s\"}}{{.ShortID}}{{end}}{{end}}"
                 .formatted(cluster.node(number).peerName());
-        return Integer.parseInt(
-                cluster.node(2).fastdp("report", "-f", format).orFail().output().strip());
+        return ShortId.of(Integer.parseInt(
+                cluster.node(2).fastdp("report", "-f", format).orFail().output().strip()));
     }
 }
