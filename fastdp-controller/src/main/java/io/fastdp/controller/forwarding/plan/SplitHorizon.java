@@ -1,12 +1,13 @@
 package io.fastdp.controller.forwarding.plan;
 
-import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Multiset;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.SetMultimap;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Role;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Tunnel;
 import io.fastdp.controller.forwarding.routing.TunnelId;
+import io.fastdp.mesh.peer.PeerName;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -22,16 +23,16 @@ public record SplitHorizon(ImmutableSet<Arrival> refused) {
 
     /** Leaves out neighbours that share an address behind NAT, because one of them may be the right sender. */
     public static SplitHorizon of(ForwardingState state, TunnelPlan plan) {
-        Multiset<InetAddress> neighbours = state.links().connections().values().stream()
-                .map(each -> each.link().remote())
-                .collect(ImmutableMultiset.toImmutableMultiset());
+        SetMultimap<InetAddress, PeerName> neighbours = state.links().connections().values().stream()
+                .collect(ImmutableSetMultimap.toImmutableSetMultimap(
+                        each -> each.link().remote(), each -> each.link().peer()));
         ImmutableSet.Builder<Arrival> refused = ImmutableSet.builder();
         plan.tunnels().forEach((id, tunnel) -> {
             if (tunnel.is(Role.DELIVERS)) {
                 tunnel.onward()
                         .forEach(copy -> Optional.ofNullable(plan.tunnels().get(copy))
                                 .flatMap(Tunnel::remote)
-                                .filter(address -> neighbours.count(address) <= 1)
+                                .filter(address -> neighbours.get(address).size() <= 1)
                                 .ifPresent(address -> refused.add(new Arrival(address, tunnel.udpPort(), id))));
             }
         });

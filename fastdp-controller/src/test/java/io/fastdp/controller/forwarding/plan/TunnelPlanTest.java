@@ -95,6 +95,20 @@ class TunnelPlanTest {
     }
 
     @Test
+    void aRelayKeepsRefusingWhileTwoConnectionsToOneNeighbourOverlap() {
+        scene.connect(2);
+        scene.connect(3);
+        scene.mesh("1-2 1-3");
+
+        scene.prepare(2, 22, scene.linkTo(2));
+
+        assertThat(SplitHorizon.of(scene.state, TunnelPlan.of(scene.state)).refused())
+                .extracting(SplitHorizon.Arrival::sender)
+                .containsExactlyInAnyOrder(
+                        scene.linkTo(2).remote(), scene.linkTo(3).remote());
+    }
+
+    @Test
     void aFullMeshRefusesNoBroadcasts() {
         scene.connect(2);
         scene.connect(3);
