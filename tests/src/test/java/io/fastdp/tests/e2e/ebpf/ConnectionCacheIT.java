@@ -79,7 +79,10 @@ class ConnectionCacheIT {
                 awaitCached(ipv6, cluster.agent(1), "to_tunnel", "from_tunnel");
             }
             awaitStatus(cluster.agent(1), "eBPF: on for 2 containers, over eth0");
+            awaitStatus(cluster.agent(2), "eBPF: on for 1 container, over eth0");
 
+            // Paused first, so that it cannot reconcile its programs with the loss of its only peer.
+            Lab.shell("kill -STOP " + cluster.agent(2).pid()).orFail();
             cluster.agent(1).kill();
             cluster.agent(2).kill();
             for (Node node : cluster.lab().nodes()) {
