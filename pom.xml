@@ -39,7 +39,7 @@
 
   <properties>
     <!-- The last release. scripts/version derives the version of a build from it. -->
-    <revision>0.6.0</revision>
+    <revision>0.7.0</revision>
 
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -146,7 +146,7 @@ spec:
       # Prepares the host: loads kernel modules, sets sysctls and installs the CNI plugin.
       initContainers:
         - name: weave-init
-          image: localhost/fastdp:0.6.0
+          image: localhost/fastdp:0.7.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-init]
           env:
@@ -179,7 +179,7 @@ spec:
               mountPath: /host/proc/sys/net
       containers:
         - name: weave
-          image: localhost/fastdp:0.6.0
+          image: localhost/fastdp:0.7.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-launch]
           # Nodes behind NAT need WEAVE_PASSWORD and NAT_TRAVERSAL=1, and UDP port 6785 on the nodes that they dial.

@@ -116,7 +116,7 @@ spec:
       # Prepares the host: loads kernel modules and installs the CNI plugin, but no CNI configuration.
       initContainers:
         - name: weave-init
-          image: localhost/fastdp:0.6.0
+          image: localhost/fastdp:0.7.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-init]
           env:
@@ -144,7 +144,7 @@ spec:
               readOnly: true
       containers:
         - name: weave
-          image: localhost/fastdp:0.6.0
+          image: localhost/fastdp:0.7.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-launch]
           env:

@@ -29,7 +29,7 @@ spec:
       # Each pod becomes ready once its node is clean.
       initContainers:
         - name: remove
-          image: localhost/fastdp:0.6.0
+          image: localhost/fastdp:0.7.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-remove]
           securityContext:
@@ -56,7 +56,7 @@ spec:
               mountPath: /run/xtables.lock
       containers:
         - name: done
-          image: localhost/fastdp:0.6.0
+          image: localhost/fastdp:0.7.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-remove, --stay]
           securityContext:
