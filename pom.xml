@@ -527,7 +527,7 @@
           <version>2.9.1</version>
         </plugin>
         <plugin>
-          <!-- For modules that other programs use: what compiled and ran with the jar of the latest release (19bd310c) still does.
+          <!-- For modules that other programs use: what compiled and ran with the jar of the latest release (0.7.0) still does.
                That release has passed the same check against its predecessors. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>

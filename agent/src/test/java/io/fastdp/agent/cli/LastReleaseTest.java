@@ -41,7 +41,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>To record a new release, add it to {@link Release}, copy the newest {@code answers.txt} into its folder, add the
  * new calls, and run {@link #callsAreAnsweredAsBefore} in a build of that release with {@code
  * -Dfastdp.released=ITS_NAME}. That run also saves the files that {@link Release} lists. Write the other files with
- * the release's own classes. The module {@code dns} has further recordings, for its {@code ReleasedFilesTest}.
+ * the release's own classes. The features that store files have their own recordings, each for a {@code
+ * ReleasedFilesTest}.
  */
 class LastReleaseTest {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
@@ -53,7 +54,8 @@ class LastReleaseTest {
         VERSION_0_5_0("0.5.0", true, "state.json", "ipam.journal", "exposed", "names", "owners"),
         COMMIT_6AE3D3F6("6ae3d3f6", true, "state.json", "ipam.journal", "exposed", "names", "owners"),
         VERSION_0_6_0("0.6.0", true, "state.json", "ipam.journal", "exposed", "names", "owners"),
-        COMMIT_19BD310C("19bd310c", true, "state.json", "ipam.journal", "exposed", "names", "owners");
+        COMMIT_19BD310C("19bd310c", true, "state.json", "ipam.journal", "exposed", "names", "owners"),
+        VERSION_0_7_0("0.7.0", true, "state.json", "ipam.journal", "exposed", "names", "owners");
 
         private final Path folder;
         private final boolean servesNames;

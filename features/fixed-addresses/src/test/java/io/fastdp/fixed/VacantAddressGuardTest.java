@@ -15,6 +15,8 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,17 @@ class VacantAddressGuardTest {
             next.update(PODS);
             verify(ownership).reserve(RANGE, Map.of());
         }
+    }
+
+    @Test
+    void annotationsThatAReleaseHasSavedApply() throws IOException {
+        Files.copy(ReleasedFilesTest.FOLDER.resolve("allowed-addresses"), folder.resolve("allowed-addresses"));
+
+        try (VacantAddressGuard guard = start()) {
+            guard.update(PODS);
+        }
+
+        verify(ownership).reserve(RANGE, Map.of(PORT, List.of(Cidr.parse("10.47.1.0/24"), Cidr.parse("10.47.3.7/32"))));
     }
 
     /** The API server never answers. */

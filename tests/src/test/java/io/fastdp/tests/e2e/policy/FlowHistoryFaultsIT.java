@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** The history survives restarts and scans, and says what it has lost. Forwarding never depends on it. */
 @AnyConfiguration
 @Thorough
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs({Need.PREVIOUS_RELEASE, Need.LATEST_RELEASE})
 class FlowHistoryFaultsIT {
     private static final String ROW = "web db 80/tcp allowed";
 
@@ -215,6 +215,21 @@ class FlowHistoryFaultsIT {
 
         assertThat(listed()).isEqualTo(Map.of(ROW, 4L));
         assertThat(text()).contains("seconds in which the node may not have counted");
+    }
+
+    @Test
+    void latestReleaseAndThisBuildContinueEachOthersHistory() throws IOException {
+        long connections = 3;
+        for (Path program : List.of(Releases.program(Need.LATEST_RELEASE), Environment.program())) {
+            assertThat(listed()).isEqualTo(Map.of(ROW, connections));
+            agent.stop();
+            connect(2);
+            connections += 2;
+            launch(program, "--flows");
+        }
+
+        assertThat(listed()).isEqualTo(Map.of(ROW, connections));
+        assertThat(text()).doesNotContain("Not counted");
     }
 
     @Test
