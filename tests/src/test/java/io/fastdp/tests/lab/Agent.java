@@ -282,6 +282,16 @@ public final class Agent {
         process.close();
     }
 
+    /** Makes the agent hang with SIGSTOP. Its sockets stay open. */
+    public void pause() {
+        Lab.shell("kill -STOP " + pid()).orFail();
+    }
+
+    /** Ends a {@link #pause}. */
+    public void resume() {
+        Lab.shell("kill -CONT " + pid()).orFail();
+    }
+
     /** Resident memory in MiB, threads and open files of the process, from /proc. */
     public ResourceUsage resourceUsage() {
         return resourceUsage(process.pid());

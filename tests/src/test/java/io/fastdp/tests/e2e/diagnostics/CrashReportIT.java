@@ -56,13 +56,13 @@ class CrashReportIT {
 
             Agent next = cluster.relaunch(1);
             next.awaitAnswer();
-            node.run("kill", "-STOP", String.valueOf(next.pid())).orFail();
+            next.pause();
             try {
                 assertThat(bundle(node, folder.resolve("hung"), prefix))
                         .contains("agent/status.txt is missing: the agent")
                         .contains("The previous agent was killed or crashed");
             } finally {
-                node.run("kill", "-CONT", String.valueOf(next.pid())).orFail();
+                next.resume();
             }
 
             next.stop();

@@ -130,9 +130,9 @@ class DoctorIT {
     }
 
     private static void withoutTheAgent(Node node, Agent agent) {
-        Lab.shell("kill -STOP " + agent.pid()).orFail();
+        agent.pause();
         assertThat(doctor(node)).startsWith("critical: the agent hangs");
-        Lab.shell("kill -CONT " + agent.pid()).orFail();
+        agent.resume();
         agent.stop();
         assertThat(doctor(node)).startsWith("critical: no agent is running");
         node.run("ip", "link", "set", "weave", "down").orFail();

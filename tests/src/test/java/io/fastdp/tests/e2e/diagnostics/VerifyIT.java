@@ -98,7 +98,7 @@ class VerifyIT {
         try (Cluster cluster = Cluster.start(3)) {
             int links = links(cluster.node(3)).size();
             // The test waits for this agent, so it cannot end before node 3 is gone.
-            Lab.shell("kill -STOP " + cluster.agent(2).pid()).orFail();
+            cluster.agent(2).pause();
             RunningCommand verify =
                     cluster.node(1).start("verify", Environment.program().toString(), "verify");
             Await.until(
@@ -107,7 +107,7 @@ class VerifyIT {
                     verify::errors,
                     () -> links(cluster.node(3)).size() > links);
             cluster.agent(3).stop();
-            Lab.shell("kill -CONT " + cluster.agent(2).pid()).orFail();
+            cluster.agent(2).resume();
 
             CommandResult result = verify.await(Lab.COMMAND_LIMIT.multipliedBy(2));
 

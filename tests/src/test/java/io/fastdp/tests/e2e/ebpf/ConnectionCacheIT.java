@@ -82,7 +82,7 @@ class ConnectionCacheIT {
             awaitStatus(cluster.agent(2), "eBPF: on for 1 container, over eth0");
 
             // Paused first, so that it cannot reconcile its programs with the loss of its only peer.
-            Lab.shell("kill -STOP " + cluster.agent(2).pid()).orFail();
+            cluster.agent(2).pause();
             cluster.agent(1).kill();
             cluster.agent(2).kill();
             for (Node node : cluster.lab().nodes()) {

@@ -54,10 +54,10 @@ class MulticastTableIT {
 
     @Test
     void nodeFloodsWhileItsAgentHangs() {
-        Lab.shell("kill -STOP " + cluster.agent(1).pid()).orFail();
+        cluster.agent(1).pause();
         awaitCopies(2);
 
-        Lab.shell("kill -CONT " + cluster.agent(1).pid()).orFail();
+        cluster.agent(1).resume();
         awaitCopies(1);
     }
 

@@ -147,14 +147,14 @@ class SnoopingContinuityIT {
 
     @Test
     void containerJoinsWhileTheSendersAgentHangs() {
-        suspendAgent(1);
+        cluster.agent(1).pause();
 
         assertThatAJoinTakesEffect();
     }
 
     @Test
     void containerJoinsWhileItsAgentHangs() {
-        suspendAgent(2);
+        cluster.agent(2).pause();
 
         assertThatAJoinTakesEffect();
         assertThat(cluster.agent(1).connections().lines().filter(line -> line.contains("established")))
@@ -168,12 +168,6 @@ class SnoopingContinuityIT {
                 Lab.COMMAND_LIMIT,
                 status,
                 () -> status.get().contains("node02: the agent is not connected or does not respond"));
-    }
-
-    private void suspendAgent(int number) {
-        cluster.node(number)
-                .run("kill", "-STOP", String.valueOf(cluster.agent(number).pid()))
-                .orFail();
     }
 
     @Test

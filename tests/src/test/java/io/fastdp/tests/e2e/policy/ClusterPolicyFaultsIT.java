@@ -130,9 +130,9 @@ class ClusterPolicyFaultsIT {
             case OVERLAPPING_RESTARTS -> restartBoth();
             case REQUESTS_FAIL -> failRequests();
             case FREEZE -> {
-                Lab.shell("kill -STOP " + network.agent().pid()).orFail();
+                network.agent().pause();
                 assertRulesHold();
-                Lab.shell("kill -CONT " + network.agent().pid()).orFail();
+                network.agent().resume();
             }
             case API_OUTAGE -> {
                 fail("/api");

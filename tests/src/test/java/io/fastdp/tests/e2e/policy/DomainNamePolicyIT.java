@@ -328,8 +328,7 @@ class DomainNamePolicyIT {
     }
 
     private static void assertOutageKeepsKnownAddresses(BuildJobNetwork network) {
-        long pid = network.agent().pid();
-        Lab.shell("kill -STOP " + pid).orFail();
+        network.agent().pause();
         network.inPod(() ->
                 network.outside().assertOnlyLastIsReached(resolve("4001.no.test"), resolve("4002.ok.test"), KNOWN));
         network.agent().kill();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,11 +58,11 @@ public final class CniLoad {
     public void killWhileSuspended(Agent agent, Plugin plugin) throws IOException, InterruptedException {
         Plugin call = plugin.with("CNI_CONTAINERID", "f".repeat(64));
         Answer added;
-        Lab.shell("kill -STOP " + agent.pid()).orFail();
+        agent.pause();
         try {
             added = call.with("CNI_COMMAND", "ADD").call(config.getBytes(UTF_8), Duration.ofMillis(200));
         } finally {
-            Lab.shell("kill -CONT " + agent.pid()).orFail();
+            agent.resume();
         }
         assertThat(added.status()).as(added.toString()).isNotZero();
         delete(added, () -> call.with("CNI_COMMAND", "DEL").call(config));

@@ -151,13 +151,13 @@ public final class AgentProcess {
     /** Makes the agent hang until the next {@link #launch}. */
     public void pause() {
         cluster.traffic().onHeld(host);
-        Lab.shell("kill -STOP " + api().pid()).orFail();
+        api().pause();
         paused = true;
     }
 
     private void resume() {
         if (paused) {
-            Lab.shell("kill -CONT " + process.pid()).orFail();
+            api().resume();
             paused = false;
         }
     }
