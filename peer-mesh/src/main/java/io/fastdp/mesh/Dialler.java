@@ -303,13 +303,19 @@ final class Dialler implements ConnectionManager.DialOutcomes {
 
         @Override
         public void onConnected(ByteStream stream) {
-            if (connecting.remove(dial.address(), this)) {
+            if (!connecting.remove(dial.address(), this)) {
+                stream.reset();
+            } else if (maker.abandonIfRedundant(dial.address())) {
+                log.info(
+                        "->[{}] connection attempt abandoned: the peer is already connected",
+                        Addresses.text(dial.address()));
+                stream.reset();
+                evaluateSoon();
+            } else {
                 List<Password> first = passwords.stream().limit(1).toList();
                 var attempt = new ConnectionAttempt(
                         true, dial.acceptUnknown(), first, Optional.empty(), this::onHandshakeFailed);
                 dependencies.links().get().open(stream, attempt);
-            } else {
-                stream.reset();
             }
         }
 

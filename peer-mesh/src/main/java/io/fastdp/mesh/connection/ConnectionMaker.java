@@ -199,6 +199,17 @@ public final class ConnectionMaker {
         with(address, target -> target.failed(now, text, random));
     }
 
+    /**
+     * Ends a dial before its handshake if the last evaluation has found its peer connected in another way. A duplicate
+     * could replace that connection, which interrupts sleeve.
+     *
+     * @return whether the caller must reset the stream, and evaluate again
+     */
+    public boolean abandonIfRedundant(InetSocketAddress address) {
+        DialTarget target = targets.get(address);
+        return target != null && target.abandonIfRedundant();
+    }
+
     /** A dialled connection was added. */
     public void connected(InetSocketAddress address, PeerName remote) {
         with(address, target -> {
@@ -265,7 +276,7 @@ public final class ConnectionMaker {
      * @param live every current connection whose remote is known
      * @param allConnections how many connections count against the limit
      * @return what to dial now; each is answered by one of {@code failed}, {@code connected}, {@code neverAgain},
-     *     {@code duplicate}
+     *     {@code duplicate}, unless it is abandoned
      */
     public List<Dial> evaluate(
             Duration now, Iterable<PeerDescription> known, Collection<Live> live, int allConnections) {
@@ -340,14 +351,15 @@ public final class ConnectionMaker {
         while (each.hasNext()) {
             Map.Entry<InetSocketAddress, DialTarget> entry = each.next();
             DialTarget target = entry.getValue();
-            if (!target.isIdle()) {
-                continue;
-            }
             PeerName leadsTo = target.leadsTo();
             boolean alreadyConnected =
                     leadsTo != null && snapshot.peers().contains(leadsTo) && !isEndOfTunnel(entry.getKey());
             Boolean met = valid.get(entry.getKey());
-            if (met != null && !alreadyConnected) {
+            if (!target.isIdle()) {
+                boolean dialledBack = met == null
+                        && snapshot.inbound().contains(entry.getKey().getAddress());
+                target.setRedundant(alreadyConnected || dialledBack);
+            } else if (met != null && !alreadyConnected) {
                 target.resume(now, met);
             } else if (directAddresses.contains(entry.getKey())) {
                 target.suspend();

@@ -33,6 +33,9 @@ final class DialTarget {
     /** Whether the target is dialled once although {@link #never} is set. That stays until the outcome is known. */
     private boolean recheck;
 
+    /** Whether the peer has connected in another way since the current dial began. */
+    private boolean redundant;
+
     private boolean met;
     private String error = "";
     private ConnectionFailure failure = ConnectionFailure.OTHER;
@@ -103,8 +106,21 @@ final class DialTarget {
 
     void attempt(Duration now) {
         recheck = false;
+        redundant = false;
         dialledAt = now;
         state = State.ATTEMPTING;
+    }
+
+    void setRedundant(boolean isRedundant) {
+        redundant = isRedundant;
+    }
+
+    /** An abandoned dial is no failure, so the target stays due. */
+    boolean abandonIfRedundant() {
+        if (redundant) {
+            state = State.WAITING;
+        }
+        return redundant;
     }
 
     void connected() {
