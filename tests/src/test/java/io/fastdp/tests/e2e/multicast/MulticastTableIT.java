@@ -2,6 +2,7 @@ package io.fastdp.tests.e2e.multicast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class MulticastTableIT {
     private static final String TABLE = "fastdp-multicast";
     private static final String GROUP = "239.1.1.1";
+    private static final String GROUP_MAC = "0x1005e010101";
 
     private Cluster cluster;
     private Node node;
@@ -52,6 +54,10 @@ class MulticastTableIT {
         member.assertEachOnce(sender, sender.awaitCopies(node, copies, cluster::logs));
     }
 
+    private String listing() {
+        return node.run("nft", "list", "table", "inet", TABLE).orFail().output();
+    }
+
     @Test
     void nodeFloodsWhileItsAgentHangs() {
         cluster.agent(1).pause();
@@ -71,13 +77,19 @@ class MulticastTableIT {
 
     @Test
     void nftSkipsTheTableInAFlushAndCanLoadItsOwnListing() throws IOException {
+        // The subscriber's node also gets its one copy before its announcement counts, because it is sent everything.
+        Await.until(
+                "the subscription",
+                Lab.COMMAND_LIMIT,
+                this::listing,
+                () -> listing().contains(GROUP_MAC));
+
         node.run("nft", "flush", "ruleset").orFail();
 
-        String listing =
-                node.run("nft", "list", "table", "inet", TABLE).orFail().output();
+        String listing = listing();
         assertThat(listing)
                 .contains("typeof ip daddr . udp dport", "typeof ip6 daddr . udp dport")
-                .contains(cluster.node(2).address() + " . 6784 . 0x", "0x1005e010101");
+                .contains(cluster.node(2).address() + " . 6784 . 0x", GROUP_MAC);
         Path saved = Files.writeString(cluster.lab().directory("nft").resolve("saved"), listing);
         cluster.lab().addNamespace("restored");
         Lab.run("restored", "nft", "-f", saved.toString()).orFail();
