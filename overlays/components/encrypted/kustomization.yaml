@@ -1,4 +1,4 @@
-# Encrypts with the password in the Secret fastdp-password, and lets only root control the agents.
+# Encrypts with the password in the Secret fastdp-password.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
@@ -11,9 +11,7 @@ patches:
           spec:
             containers:
               - name: weave
-                args: [--min-protocol-version=2]
                 env:
-                  - {name: RESTRICT_API, value: "1"}
                   - {name: ESP_OFFLOAD, value: "1"}
                   - {name: WEAVE_PASSWORD_FILE, value: /etc/fastdp/password}
                 volumeMounts: [{name: password, mountPath: /etc/fastdp}]

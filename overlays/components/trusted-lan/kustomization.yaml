@@ -12,7 +12,7 @@ patches:
           spec:
             containers:
               - name: weave
-                args: [--min-protocol-version=2, --trusted-subnets=$(TRUSTED_SUBNETS)]
+                args: [--trusted-subnets=$(TRUSTED_SUBNETS)]
                 env:
                   - {name: DIRECT_ROUTING, value: "1"}
                   - {name: EBPF, value: "1"}

@@ -147,7 +147,8 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
                         bridge.gateway(),
                         core.host().firewall(),
                         forwarding.allocator(),
-                        agent.config.ipam().ipv6()),
+                        agent.config.ipam().ipv6(),
+                        agent.config.listeners().restricted()),
                 () -> new AgentStatus.Features(agent.features.snapshots(), agent.problems.failuresByTask()),
                 agent.problems,
                 forwarding.sleeve().isPresent());

@@ -210,6 +210,7 @@ public final class CdsTrainingRun {
                 "--nickname=training" + index,
                 "--status-addr=127.0.0.1:" + node.statusPort(),
                 "--http-addr=127.0.0.1:" + node.apiPort(),
+                "--restrict-api=false", // Any user may build the program.
                 "--db-prefix=" + directory.resolve("agent" + index + "-"),
                 "--docker-api=",
                 "--cni-socket=" + cniSocket(index),

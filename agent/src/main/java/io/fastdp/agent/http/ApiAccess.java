@@ -1,11 +1,13 @@
 package io.fastdp.agent.http;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.diagnostics.drops.DropsRpcHandler;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -22,6 +24,10 @@ final class ApiAccess implements AutoCloseable {
     /** The kinds of {@code POST /ask} that only read. A kind that is missing here needs root. */
     private static final Set<String> READING_KINDS = Set.of("doctor", "lookup", "next-hop", "trace-group");
 
+    /** The kinds that show packets. They need root even if the API is not restricted. */
+    private static final Set<String> WATCHING_KINDS =
+            Set.of(CaptureRpcHandler.KIND.name(), DropsRpcHandler.KIND.name());
+
     private final boolean isRestricted;
     private final ExecutorService lookups = Threads.pool("fastdp-caller", 1, HttpConnection.Pipeline.MAX_CONNECTIONS);
 
@@ -31,12 +37,10 @@ final class ApiAccess implements AutoCloseable {
 
     /** Says why a request needs root, or returns empty if anyone may send it. */
     Optional<String> whyRootIsNeeded(ApiRequest request) {
-        if (request.path().equals(PeerRpcHandler.PATH) && request.all("kind").contains(CaptureRpcHandler.KIND.name())) {
+        if (request.path().equals(PeerRpcHandler.PATH) && !Collections.disjoint(request.all("kind"), WATCHING_KINDS)) {
             return Optional.of("capturing packets needs root");
         }
-        return isRestricted && !onlyReads(request)
-                ? Optional.of("this request needs root, because the agent runs with --restrict-api")
-                : Optional.empty();
+        return isRestricted && !onlyReads(request) ? Optional.of("this request needs root") : Optional.empty();
     }
 
     private static boolean onlyReads(ApiRequest request) {

@@ -4,7 +4,6 @@ import io.fastdp.agent.feature.DirectRoutingFormatter;
 import io.fastdp.agent.feature.FixedRangeFormatter;
 import io.fastdp.agent.feature.MulticastFormatter;
 import io.fastdp.agent.feature.NatFormatter;
-import io.fastdp.agent.feature.RestrictedApiFeature;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.IpamFormatter;
 import io.fastdp.agent.status.ProblemCollector;
@@ -71,7 +70,7 @@ final class ReportBuilder {
                         .map(multicast -> MulticastFormatter.report(multicast, status.router())),
                 status.feature(GuardStatus.class).map(guard -> guard.state().code()),
                 status.feature(IsolationReport.class),
-                status.feature(RestrictedApiFeature.Restricted.class).map(any -> true),
+                host.restrictsApi() ? Optional.of(true) : Optional.empty(),
                 status.names().map(names -> DnsHandler.report(names, tables)),
                 Optional.of(status.parts()),
                 Optional.of(problems),

@@ -55,13 +55,15 @@ public record AgentStatus(
      * @param ipv6 the IPv6 range of new containers
      * @param formerIpv6 networks of other prefixes that containers still use
      * @param rules empty if the agent does not maintain any
+     * @param restrictsApi whether only root can make changes through the control API
      */
     public record Host(
             NetworkRole role,
             Optional<AllocatorStatus> ipam,
             Optional<Ipv6Range> ipv6,
             List<IpPrefix> formerIpv6,
-            Optional<RulesStatus> rules) {}
+            Optional<RulesStatus> rules,
+            boolean restrictsApi) {}
 
     /**
      * The optional features.
@@ -92,7 +94,7 @@ public record AgentStatus(
                 new Health(false, Optional.empty(), List.of(), Optional.empty()),
                 RouterReport.EMPTY,
                 new DataPathReport(DataPathReport.Type.UNKNOWN, List.of()),
-                new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty()),
+                new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), false),
                 new Features(List.of(), Map.of()),
                 Optional.empty(),
                 Optional.empty());

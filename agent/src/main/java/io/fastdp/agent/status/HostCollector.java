@@ -15,7 +15,8 @@ public record HostCollector(
         HostGateway gateway,
         Optional<HostRulesReconciler> firewall,
         Optional<AllocatorService> addresses,
-        Optional<Ipv6Range> ipv6) {
+        Optional<Ipv6Range> ipv6,
+        boolean restrictsApi) {
 
     public AgentStatus.Host status() {
         return new AgentStatus.Host(
@@ -23,7 +24,8 @@ public record HostCollector(
                 addresses.map(AllocatorService::status),
                 ipv6,
                 gateway.formerIpv6(),
-                firewall.map(HostRulesReconciler::status));
+                firewall.map(HostRulesReconciler::status),
+                restrictsApi);
     }
 
     /** The problem that makes this node unusable, if any. */

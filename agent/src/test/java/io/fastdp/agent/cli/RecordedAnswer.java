@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -30,6 +31,11 @@ record RecordedAnswer(String call, String outcome, Set<String> parts, String tex
     private static final Pattern SYNOPSIS = Pattern.compile("(?i)((?:usage: )?fastdp .*?|.*?(?=  ))(  .*)?");
     private static final Pattern TYPED = Pattern.compile("(?<![\\w-])(--?[A-Za-z]|[a-z][a-z-])[\\w-]*");
     private static final Pattern FLAG = Pattern.compile("(?:[*] )?(-[\\w-]+) .*?(\\([^() ]*\\))?");
+
+    /** The recorded parts that have changed on purpose, as the changelog explains. */
+    private static final Map<String, String> CHANGED = Map.of(
+            "|--min-protocol-version (1)", "|--min-protocol-version (2)",
+            "~Protocol: weave #..#", "~Protocol: weave #");
 
     static RecordedAnswer of(String call, Answer answer) throws IOException {
         String outcome = (answer.status() + " " + answer.type()).strip();
@@ -79,6 +85,7 @@ record RecordedAnswer(String call, String outcome, Set<String> parts, String tex
     List<String> missingIn(RecordedAnswer later) {
         return parts.stream()
                 .map(part -> part.replace("#.#.#-SNAPSHOT", "#.#.#"))
+                .map(part -> CHANGED.getOrDefault(part, part))
                 .filter(part -> part.startsWith("|")
                         ? !later.parts.contains(part)
                         : !later.text.contains(plain(part.substring(1))))

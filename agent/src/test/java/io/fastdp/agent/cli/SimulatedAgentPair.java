@@ -73,6 +73,7 @@ final class SimulatedAgentPair implements AutoCloseable {
                 "--docker-api=",
                 serveNames ? "--dns-listen-address=" + network + node + ":" + DNS_PORT : "--no-dns",
                 "--host-rules=off",
+                "--restrict-api=false", // Any user may run the tests.
                 "--ipalloc-range=10.32.0.0/12",
                 "--log-level=fatal"));
         if (node == 1) {

@@ -27,16 +27,17 @@ class ApiAccessTest {
         "POST, /ask, release-reservation, false, true",
         "POST, /ask, of-a-later-release, false, true",
         "POST, /ask, capture, true, true",
+        "POST, /ask, drops, true, true",
         "POST, /ask, doctor capture, true, true"
     })
-    void requestNeedsRoot(String method, String path, String kinds, boolean always, boolean withTheFlag) {
+    void requestNeedsRoot(String method, String path, String kinds, boolean always, boolean byDefault) {
         ApiRequest request =
                 new ApiRequest(method, path, Map.of("kind", List.of(kinds.split(" "))), false, false, false);
 
         try (ApiAccess open = new ApiAccess(false);
                 ApiAccess restricted = new ApiAccess(true)) {
             assertThat(open.whyRootIsNeeded(request).isPresent()).isEqualTo(always);
-            assertThat(restricted.whyRootIsNeeded(request).isPresent()).isEqualTo(withTheFlag);
+            assertThat(restricted.whyRootIsNeeded(request).isPresent()).isEqualTo(byDefault);
         }
     }
 

@@ -232,7 +232,8 @@ public final class ClusterOnPage implements StubAgent {
                         Optional.of(allocated()),
                         Optional.empty(),
                         List.of(),
-                        Optional.of(new RulesStatus("nftables", ""))),
+                        Optional.of(new RulesStatus("nftables", "")),
+                        true),
                 new AgentStatus.Features(
                         switch (feature) {
                             case ISOLATION ->

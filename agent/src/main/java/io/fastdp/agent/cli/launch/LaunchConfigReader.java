@@ -5,7 +5,6 @@ import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.feature.FixedAddressFeature;
 import io.fastdp.agent.feature.NatFeature;
-import io.fastdp.agent.feature.RestrictedApiFeature;
 import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
@@ -80,7 +79,7 @@ public final class LaunchConfigReader {
                 identity(hostName),
                 mesh(features),
                 datapath(),
-                listeners(features),
+                listeners(),
                 ipam(features),
                 DockerOptionsReader.names(values, datapath().bridge(), values.subnet(LaunchFlag.IPALLOC_RANGE)),
                 DockerOptionsReader.docker(values),
@@ -270,13 +269,13 @@ public final class LaunchConfigReader {
         return name;
     }
 
-    private LaunchConfig.Listeners listeners(FeatureSettings features) throws FlagException {
+    private LaunchConfig.Listeners listeners() throws FlagException {
         return new LaunchConfig.Listeners(
                 listener(LaunchFlag.HTTP_ADDR),
                 listener(LaunchFlag.STATUS_ADDR),
                 listener(LaunchFlag.METRICS_ADDR),
                 socket(LaunchFlag.CNI_SOCKET),
-                features.get(RestrictedApiFeature.Settings.class).isOn(),
+                values.on(LaunchFlag.RESTRICT_API),
                 hostNames(LaunchFlag.HTTP_ALLOWED_HOSTS));
     }
 

@@ -46,6 +46,7 @@ public record LaunchVariable(String name, LaunchFlag flag) {
                 new LaunchVariable("WEAVE_STATUS_ADDR", LaunchFlag.STATUS_ADDR),
                 new LaunchVariable("WEAVE_METRICS_ADDR", LaunchFlag.METRICS_ADDR),
                 of(LaunchFlag.HTTP_ALLOWED_HOSTS),
+                of(LaunchFlag.RESTRICT_API),
                 of(LaunchFlag.IPALLOC_RANGE6),
                 SECONDARY_NETWORK,
                 new LaunchVariable("DOCKER_HOST", LaunchFlag.DOCKER_API),

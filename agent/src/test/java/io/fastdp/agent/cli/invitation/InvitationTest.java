@@ -21,7 +21,15 @@ class InvitationTest {
     private static final Invitation SAMPLE = new Invitation(
             List.of("192.0.2.1:6783", "[2001:db8::1]:6783", "host-1.example:7000"),
             List.of(Secret.of(" old \"pässword\" "), Secret.of("new")),
-            new NetworkFlags(Map.of(LaunchFlag.IPALLOC_RANGE, "10.9.0.0/16", LaunchFlag.EBPF, "true")));
+            new NetworkFlags(Map.of(
+                    LaunchFlag.IPALLOC_RANGE,
+                    "10.9.0.0/16",
+                    LaunchFlag.EBPF,
+                    "true",
+                    LaunchFlag.RESTRICT_API,
+                    "false",
+                    LaunchFlag.MIN_PROTOCOL_VERSION,
+                    "1")));
     private static final String TEXT = SAMPLE.text().reveal();
 
     @ParameterizedTest
@@ -39,6 +47,14 @@ class InvitationTest {
                 .isEqualTo(SAMPLE);
         assertThat(read("\ufeff" + TEXT.toUpperCase(Locale.ROOT) + "\r\n> " + TEXT))
                 .isEqualTo(SAMPLE);
+    }
+
+    @Test
+    void statesTheProtectionsThatAnEarlierReleaseLacksByDefault() throws IOException {
+        Invitation plain = new Invitation(SAMPLE.addresses(), SAMPLE.passwords(), NetworkFlags.NONE);
+
+        assertThat(read(plain.text().reveal()).flags().arguments())
+                .containsExactly("--min-protocol-version=2", "--restrict-api");
     }
 
     @Test

@@ -36,7 +36,8 @@ class LaunchConfigReaderTest {
         assertThat(config.mesh().vxlanPort()).isEqualTo(6784);
         assertThat(config.mesh().password()).isEmpty();
         assertThat(config.mesh().rekeyAfter()).isEqualTo(Duration.ofHours(8));
-        assertThat(config.mesh().minProtocolVersion()).isEqualTo(1);
+        assertThat(config.mesh().minProtocolVersion()).isEqualTo(2);
+        assertThat(config.listeners().restricted()).isTrue();
         assertThat(config.mesh().targets().connectionLimit()).isZero();
         assertThat(config.mesh().targets().discovery()).isTrue();
         assertThat(config.datapath().bridge()).isEqualTo("weave");

@@ -9,10 +9,7 @@ import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.ipam.address.Cidr;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /** Notes the protections that are off or incomplete. They are optional, so none of that is a fault. */
 final class SecurityAdvice {
@@ -22,8 +19,13 @@ final class SecurityAdvice {
 
     static List<Finding> notes(AgentReport report, List<PodInterfaceSnapshot> pods) {
         List<Finding> notes = new ArrayList<>();
-        if (report.host().isPresent()) {
-            flagsThatAreOff(report, pods).ifPresent(notes::add);
+        if (report.host().isPresent()
+                && report.isolation().isEmpty()
+                && report.mode().isEmpty()
+                && mayUseSubnets(report, pods)) {
+            notes.add(Finding.note(
+                    "containers of different subnets can hear each other",
+                    "unless you depend on that, start the agents with --isolate-subnets (ISOLATE_SUBNETS=1)"));
         }
         if (report.isolation().isPresent() && report.lacksPassword()) {
             notes.add(Finding.note(
@@ -38,23 +40,6 @@ final class SecurityAdvice {
                                 + Abridged.join(all, NAMED),
                         "recreate them")));
         return notes;
-    }
-
-    private static Optional<Finding> flagsThatAreOff(AgentReport report, List<PodInterfaceSnapshot> pods) {
-        Map<String, String> gaps = new LinkedHashMap<>();
-        if (report.restrictedApi().isEmpty()) {
-            gaps.put(
-                    "--restrict-api (RESTRICT_API=1)",
-                    "the control API accepts changes from every user who reaches it");
-        }
-        if (report.isolation().isEmpty() && report.mode().isEmpty() && mayUseSubnets(report, pods)) {
-            gaps.put("--isolate-subnets (ISOLATE_SUBNETS=1)", "containers of different subnets can hear each other");
-        }
-        return gaps.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Finding.note(
-                        String.join(", and ", gaps.values()),
-                        "unless you depend on that, start the agents with " + String.join(" and ", gaps.keySet())));
     }
 
     /** A node with a name server is a Docker host. */

@@ -103,7 +103,8 @@ final class AddressServer {
                             Optional.of(host.status()),
                             Optional.empty(),
                             List.of(),
-                            Optional.empty()),
+                            Optional.empty(),
+                            true),
                     none.features(),
                     none.names(),
                     none.policies());

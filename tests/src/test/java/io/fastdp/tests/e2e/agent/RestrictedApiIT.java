@@ -6,7 +6,6 @@ import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.run.AnyConfiguration;
-import io.fastdp.tests.lab.run.NotInMain;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,10 +17,10 @@ class RestrictedApiIT {
     private static final String CAPTURE = "-d kind=capture 127.0.0.1:6784/ask";
 
     @Test
-    void withTheFlagOnlyRootOnTheNodeChangesAnything() {
+    void onlyRootOnTheNodeChangesAnything() {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            Agent agent = node.launch(List.of(), ALONE, "--restrict-api", "--http-addr=:6784");
+            Agent agent = node.launch(List.of(), ALONE, "--http-addr=:6784");
             agent.awaitReady();
             assertThat(curl(node, "", "-X POST 127.0.0.1:6784/ip/web")).endsWith("200");
 
@@ -33,7 +32,9 @@ class RestrictedApiIT {
                     .endsWith("403");
 
             assertThat(curl(node, NOBODY, "127.0.0.1:6784/ip/web")).endsWith("200");
-            assertThat(curl(node, NOBODY, "127.0.0.1:6784/status")).contains("ControlAPI: only root");
+            assertThat(curl(node, NOBODY, "127.0.0.1:6784/status")).endsWith("200");
+            assertThat(curl(node, NOBODY, "-H Accept:application/json 127.0.0.1:6784/report"))
+                    .containsPattern("\"RestrictedAPI\": ?true");
             assertThat(curl(node, "", "-g -X DELETE [::1]:6784/ip/web")).endsWith("204");
         }
     }
@@ -47,7 +48,7 @@ class RestrictedApiIT {
                         chain source { type nat hook postrouting priority 100; masquerade fully-random; }
                         chain destination { type nat hook output priority -100; tcp dport 80 redirect to 6784; }
                     }""").orFail();
-            node.launch(List.of(), ALONE, "--restrict-api").awaitReady();
+            node.launch(List.of(), ALONE).awaitReady();
 
             assertThat(curl(node, "", "-X POST 127.0.0.1:6784/ip/web")).endsWith("200");
             assertThat(curl(node, NOBODY, "-X DELETE 127.0.0.1:6784/ip/web"))
@@ -60,12 +61,12 @@ class RestrictedApiIT {
     }
 
     @Test
-    @NotInMain("The API must not be restricted.")
-    void withoutTheFlagOnlyCapturesNeedRoot() {
+    void unrestrictedApiStillShowsPacketsOnlyToRoot() {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            node.launch(List.of(), ALONE).awaitReady();
+            node.launch(List.of(), ALONE, "--restrict-api=false").awaitReady();
 
+            assertThat(curl(node, NOBODY, "-d kind=drops 127.0.0.1:6784/ask")).endsWith("403");
             assertThat(curl(node, NOBODY, CAPTURE))
                     .contains("capturing packets needs root")
                     .endsWith("403");

@@ -118,7 +118,7 @@ class IsolatedSubnetsIT {
         populate(2);
         census.send();
         assertThat(census.across()).isNotEmpty();
-        assertThat(cluster.node(1).fastdp("doctor").output()).contains("--restrict-api (RESTRICT_API=1) and " + FLAG);
+        assertThat(cluster.node(1).fastdp("doctor").output()).contains("start the agents with " + FLAG);
 
         cluster.agent(1).stop();
         cluster.relaunchWith(1, FLAG, IPV6).awaitEstablished("fastdp", 1);

@@ -42,7 +42,7 @@ class RealKubernetesCommandsIT {
               - patch: |
                   {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: weave-net, namespace: kube-system}, spec: {template: {spec: {
                     containers: [{name: weave, volumeMounts: [{name: password, mountPath: /etc/fastdp}], env: [
-                      {name: RESTRICT_API, value: "1"}, {name: WEAVE_PASSWORD_FILE, value: /etc/fastdp/password}]}],
+                      {name: WEAVE_PASSWORD_FILE, value: /etc/fastdp/password}]}],
                     volumes: [{name: password, secret: {secretName: fastdp-password, defaultMode: 256}}]}}}}
             END
             kubectl apply -k .

@@ -249,7 +249,7 @@ class FlowHistoryFaultsIT {
     @Test
     void restrictedApiKeepsTheHistoryFromOtherUsers() {
         agent.stop();
-        launch(Environment.program(), "--flows", "--restrict-api");
+        launch(Environment.program(), "--flows");
 
         assertThat(node.run("setpriv", "--reuid=65534", "curl", "-s", "-d", "kind=flows&node=*", "127.0.0.1:6784/ask")
                         .output())

@@ -75,7 +75,7 @@ public enum PromisedPath {
 
         assertThat(DoctorRuns.findings(fastdp.apply("doctor --timeout=2m")))
                 .startsWith(DoctorRuns.HEALTHY)
-                .doesNotContain("password", "eBPF cache", "_offload", "--restrict-api", "no Node");
+                .doesNotContain("password", "eBPF cache", "_offload", "no Node");
     }
 
     /** Checks that an agent without the password is refused. */

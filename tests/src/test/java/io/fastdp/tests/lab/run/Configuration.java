@@ -39,8 +39,8 @@ public enum Configuration {
             return List.of();
         }
         return setsPassword(own)
-                ? List.of("RESTRICT_API=1", "ESP_OFFLOAD=1")
-                : List.of("RESTRICT_API=1", "ESP_OFFLOAD=1", "WEAVE_PASSWORD_FILE=" + passwordFile(directory));
+                ? List.of("ESP_OFFLOAD=1")
+                : List.of("ESP_OFFLOAD=1", "WEAVE_PASSWORD_FILE=" + passwordFile(directory));
     }
 
     /** Like {@link #podVariables}, for an agent on a host. */
@@ -58,7 +58,6 @@ public enum Configuration {
         List<String> entries = new ArrayList<>();
         flags().forEach(flag -> entries.add("{name: EXTRA_ARGS, value: '" + flag + "'}"));
         if (this == MAIN) {
-            entries.add("{name: RESTRICT_API, value: '1'}");
             entries.add("{name: ESP_OFFLOAD, value: '1'}");
             if (!setsPassword(own)) {
                 entries.add("{name: WEAVE_PASSWORD, value: " + PASSWORD + "}");
