@@ -38,7 +38,7 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
-          # The upgrade tests build earlier releases from the history.
+          # The upgrade tests build the latest release from the history.
           fetch-depth: 0
           persist-credentials: false
       # The scripts download Kubernetes and actionlint with it.

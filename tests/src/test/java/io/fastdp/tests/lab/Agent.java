@@ -67,8 +67,7 @@ public final class Agent {
         if (Environment.routesDirectly()) {
             command.add("--direct-routing");
         }
-        // Earlier releases do not know the flag.
-        if (Environment.cachesConnections() && program.equals(Environment.program())) {
+        if (Environment.cachesConnections()) {
             command.add("--ebpf");
         }
         command.addAll(List.of(more));

@@ -8,14 +8,16 @@ import java.nio.file.Path;
 
 /** The releases that {@code scripts/test} builds before a lab starts, because building one needs the network. */
 public final class Releases {
-    /** The version that all releases before 0.4.0 report. */
-    public static final String EARLIER_VERSION = "0.1.0-SNAPSHOT";
-
     private Releases() {}
 
-    /** Returns a file of {@link Need#EARLIER_ARTIFACTS}. */
-    public static Path earlier(String name) {
-        return Need.EARLIER_ARTIFACTS.location().resolve(name);
+    /** Returns a file of {@link Need#LATEST_ARTIFACTS}. */
+    public static Path latest(String name) {
+        return Need.LATEST_ARTIFACTS.location().resolve(name);
+    }
+
+    /** Returns the version of {@link Need#LATEST_RELEASE}. */
+    public static String latestVersion() {
+        return versionOf(Need.LATEST_RELEASE.location());
     }
 
     /** Returns the launcher of a release, such as {@link Need#LATEST_RELEASE}. */
@@ -31,8 +33,12 @@ public final class Releases {
 
     /** Returns the version of the trial release. */
     public static String trialVersion() {
+        return versionOf(trialClone().resolve("dist"));
+    }
+
+    private static String versionOf(Path installation) {
         try {
-            return Files.readString(trialClone().resolve("dist/lib/version")).strip();
+            return Files.readString(installation.resolve("lib/version")).strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

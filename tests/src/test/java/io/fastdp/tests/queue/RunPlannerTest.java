@@ -109,8 +109,14 @@ class RunPlannerTest {
 
     @Test
     void methodAddsItsNeedsOnlyIfItRuns() {
-        assertThat(plan("e2e", "VxlanDevicesIT")).flatExtracting(Unit::needs).contains(Need.FIRST_RELEASE);
-        assertThat(plan("rest")).flatExtracting(Unit::needs).doesNotContain(Need.FIRST_RELEASE);
+        assertThat(plan("e2e", "DomainNamePolicyIT"))
+                .flatExtracting(Unit::needs)
+                .contains(Need.LATEST_RELEASE);
+        assertThat(plan("rest"))
+                .filteredOn(unit -> unit.name().equals("DomainNamePolicyIT"))
+                .isNotEmpty()
+                .flatExtracting(Unit::needs)
+                .doesNotContain(Need.LATEST_RELEASE);
     }
 
     @Test

@@ -79,16 +79,16 @@ final class AgentNetworks {
                 two);
     }
 
-    /** The tunnel of a release whose speed the current one must match. */
-    static Ends releasedTunnel(Path program, Node one, Node two) {
-        return connect(launch(program, List.of(one, two), "--no-openvswitch"), one, two);
+    /** The tunnel of the latest release, whose speed the current one must match. */
+    static Ends releasedTunnel(Node one, Node two) {
+        return connect(launch(Releases.program(Need.LATEST_RELEASE), List.of(one, two), "--no-openvswitch"), one, two);
     }
 
     /** The same for direct routing. */
     static Ends releasedDirect(Node one, Node two) {
         return awaitDirect(
                 launch(
-                        Releases.program(Need.PREVIOUS_RELEASE),
+                        Releases.program(Need.LATEST_RELEASE),
                         List.of(one, two),
                         "--no-openvswitch",
                         "--direct-routing"),

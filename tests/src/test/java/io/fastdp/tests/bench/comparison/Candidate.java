@@ -13,9 +13,8 @@ enum Candidate {
     EBPF_VXLAN_ISOLATED(
             "fastdp, VXLAN devices, eBPF, pods that a policy selects", Style.PRODUCT, Network.CACHED_TUNNEL_ISOLATED),
     EBPF_VXLAN_SERVICE("fastdp, VXLAN devices, eBPF, through a Service", Style.PRODUCT, Network.CACHED_TUNNEL),
-    RELEASED_DIRECT("release 290da586, direct routing", Style.OTHER, Network.RELEASED_DIRECT),
-    RELEASED_VXLAN("release 88542840, VXLAN devices", Style.OTHER, Network.RELEASED_TUNNEL),
-    PREVIOUS_VXLAN("release 290da586, VXLAN devices", Style.OTHER, Network.PREVIOUS_TUNNEL),
+    RELEASED_DIRECT("latest release, direct routing", Style.OTHER, Network.RELEASED_DIRECT),
+    RELEASED_VXLAN("latest release, VXLAN devices", Style.OTHER, Network.RELEASED_TUNNEL),
     NEW_POD("fastdp, VXLAN devices, while a pod is new", Style.PRODUCT, Network.GUARDED_AT_BRIDGE),
     DIRECT("fastdp, direct routing", Style.PRODUCT, Network.DIRECT_ROUTING),
     VXLAN("fastdp, VXLAN devices", Style.PRODUCT, Network.VXLAN_DEVICES),
@@ -66,10 +65,9 @@ enum Candidate {
         return this == EBPF_DIRECT_SERVICE || this == EBPF_VXLAN_SERVICE;
     }
 
-    /** The comparisons with earlier releases reveal regressions. They run only on request, and stay out of the manual. */
+    /** The comparisons with the latest release reveal regressions. They run only on request, and stay out of the manual. */
     boolean isForRegressions() {
-        return EnumSet.of(RELEASED_DIRECT, RELEASED_VXLAN, PREVIOUS_VXLAN, NEW_POD)
-                .contains(this);
+        return EnumSet.of(RELEASED_DIRECT, RELEASED_VXLAN, NEW_POD).contains(this);
     }
 
     /** Whether the traffic is the nodes' own, and not that of their pods. */

@@ -33,10 +33,10 @@ import org.junit.jupiter.api.Test;
 
 /** Measures the kernel's CPU time on encrypted paths, without that of the cipher. */
 @OnKernel(LabKernel.UML_FULL)
-@Needs({Need.PROFILER, Need.VPN_PROGRAMS, Need.UNGUARDED_RELEASE})
+@Needs({Need.PROFILER, Need.VPN_PROGRAMS, Need.LATEST_RELEASE})
 class EncryptionCostBench {
     private static final String WIREGUARD = "routes over WireGuard";
-    private static final String RELEASE = "release 19bd310c";
+    private static final String RELEASE = "latest release";
     private static final String PLAIN = "encrypted openvswitch";
     private static final String OFFLOAD = PLAIN + ", ESP offload";
     private static final String BOTH = OFFLOAD + ", eBPF";
@@ -81,8 +81,7 @@ class EncryptionCostBench {
         Path program = Environment.program();
         paths.put(
                 RELEASE,
-                nodes.connect(
-                        (one, two) -> AgentNetworks.encrypted(Releases.program(Need.UNGUARDED_RELEASE), one, two)));
+                nodes.connect((one, two) -> AgentNetworks.encrypted(Releases.program(Need.LATEST_RELEASE), one, two)));
         paths.put(PLAIN, nodes.connect((one, two) -> AgentNetworks.encrypted(program, one, two)));
         lab.nodes().forEach(EncryptionCostBench::useNullCipher);
         assertThat(EspOffload.isAnyLoaded()).isFalse();

@@ -3,9 +3,7 @@ package io.fastdp.tests.bench.comparison;
 import static io.fastdp.tests.bench.comparison.AgentNetworks.EBPF;
 
 import io.fastdp.tests.lab.Node;
-import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.SharedPair;
-import io.fastdp.tests.lab.run.Need;
 import java.util.function.BiFunction;
 
 /** The container networks that the benchmark builds. Each gets two nodes of its own, with a pod on each. */
@@ -23,8 +21,7 @@ enum Network {
     CACHED_DIRECT_ISOLATED((one, two) -> PolicyNetworks.isolated(one, two, AgentNetworks.direct(one, two, EBPF))),
     /** Like {@link #VXLAN_DEVICES}, but the benchmark keeps the source guard at the hook that it uses for new pods. */
     GUARDED_AT_BRIDGE(AgentNetworks::kernel),
-    RELEASED_TUNNEL((one, two) -> AgentNetworks.releasedTunnel(Releases.program(Need.EARLIER_RELEASE), one, two)),
-    PREVIOUS_TUNNEL((one, two) -> AgentNetworks.releasedTunnel(Releases.program(Need.PREVIOUS_RELEASE), one, two)),
+    RELEASED_TUNNEL(AgentNetworks::releasedTunnel),
     RELEASED_DIRECT(AgentNetworks::releasedDirect),
     SLEEVE(AgentNetworks::sleeve),
     ENCRYPTED_SLEEVE((one, two) -> AgentNetworks.sleeve(one, two, SharedPair.PASSWORD)),

@@ -56,16 +56,9 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
             new Ratio(Candidate.EBPF_DIRECT_SERVICE, Candidate.NODES, Map.of()),
             new Ratio(Candidate.EBPF_VXLAN, Candidate.VXLAN, Map.of(Measure.ONE_REQUEST, Goal.atMost(108))),
             new Ratio(Candidate.EBPF_NODES, Candidate.VXLAN_NODES, Map.of(Measure.UDP, Goal.atLeast(95))),
-            new Ratio(
-                    Candidate.VXLAN,
-                    Candidate.RELEASED_VXLAN,
-                    goals(Goal.atLeast(100), Measure.ROUND_TRIP, Goal.atMost(100))),
-            new Ratio(
-                    Candidate.DIRECT,
-                    Candidate.RELEASED_DIRECT,
-                    goals(Goal.atLeast(100), Measure.ROUND_TRIP, Goal.atMost(100))),
-            new Ratio(Candidate.VXLAN, Candidate.PREVIOUS_VXLAN, Map.of()),
-            new Ratio(Candidate.NEW_POD, Candidate.PREVIOUS_VXLAN, Map.of()),
+            new Ratio(Candidate.VXLAN, Candidate.RELEASED_VXLAN, goalsBesideTheRelease()),
+            new Ratio(Candidate.DIRECT, Candidate.RELEASED_DIRECT, goalsBesideTheRelease()),
+            new Ratio(Candidate.NEW_POD, Candidate.RELEASED_VXLAN, Map.of()),
             new Ratio(Candidate.VXLAN_NODES, Candidate.NODES, Map.of(Measure.UDP, Goal.atLeast(98))),
             new Ratio(Candidate.DIRECT_NODES, Candidate.NODES, Map.of()),
             new Ratio(Candidate.TUNNEL_COPY, Candidate.TUNNEL, Map.of()));
@@ -86,6 +79,14 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
     }
 
     /** One goal for all measures of TCP throughput, and a goal for one other measure. */
+    /** No measure may be more than 2 % worse than in the latest release. */
+    private static Map<Measure, Goal> goalsBesideTheRelease() {
+        Map<Measure, Goal> goals = goals(Goal.atLeast(98), Measure.ROUND_TRIP, Goal.atMost(102));
+        goals.put(Measure.UDP, Goal.atLeast(98));
+        goals.put(Measure.ONE_REQUEST, Goal.atMost(102));
+        return goals;
+    }
+
     private static Map<Measure, Goal> goals(Goal throughput, Measure other, Goal ofOther) {
         Map<Measure, Goal> goals = new EnumMap<>(Map.of(other, ofOther));
         List.of(Measure.STREAM_OFFLOAD, Measure.STREAM_PLAIN, Measure.TCP_OFFLOAD, Measure.TCP_PLAIN)

@@ -14,8 +14,8 @@ record Selection(List<Candidate> candidates, List<Measure> measures, OptionalInt
 
     /**
      * Parses a list such as {@code vxlan,tunnel,udp,50}: names of candidates and measures, and a number of rounds. If it
-     * names no candidate, all are selected, and likewise for measures. Earlier releases are among all only with the word {@code releases}. The names are those of the constants, in lower
-     * case and with hyphens.
+     * names no candidate, all are selected, and likewise for measures. The latest release is among all only with the word
+     * {@code releases}. The names are those of the constants, in lower case and with hyphens.
      */
     static Selection parse(String text) {
         List<String> words = new ArrayList<>(List.of(text.split("[,\\s]+", -1)));

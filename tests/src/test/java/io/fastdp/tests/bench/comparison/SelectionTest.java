@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 class SelectionTest {
 
     @Test
-    void emptyTextSelectsEverythingButEarlierReleases() {
+    void emptyTextSelectsEverythingButTheLatestRelease() {
         Selection selection = Selection.parse("");
 
         assertThat(selection.candidates())
                 .noneMatch(Candidate::isForRegressions)
-                .hasSize(Candidate.values().length - 4);
+                .hasSize(Candidate.values().length - 3);
         assertThat(Selection.parse("releases").candidates()).containsExactly(Candidate.values());
         assertThat(selection.measures()).containsExactly(Measure.values());
         assertThat(selection.isComplete()).isTrue();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares Docker hosts that have fastdp with hosts that have the overlay network of Docker's swarm mode, without encryption. */
 @OnKernel(LabKernel.ANY)
-@Needs({Need.DOCKER, Need.UNGUARDED_RELEASE})
+@Needs({Need.DOCKER, Need.LATEST_RELEASE})
 class SwarmBench {
     private static final String SWARM = "swarm's overlay";
     private static final String NEW_HOST = "fastdp, new host";
@@ -56,7 +56,7 @@ class SwarmBench {
                         .orFail();
             }
             addFastdp("fastdp without eBPF", lab, current);
-            addFastdp("release 19bd310c", lab, Need.UNGUARDED_RELEASE.location());
+            addFastdp("latest release", lab, Need.LATEST_RELEASE.location(), AgentNetworks.EBPF);
             addSwarm(lab);
             lab.nodes().forEach(GuardHooks::awaitIngress);
             measureLookups(host);

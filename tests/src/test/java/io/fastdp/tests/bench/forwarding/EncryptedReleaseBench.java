@@ -19,9 +19,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Measures encrypted TCP beside the release 19bd310c, which has no nftables table for it. */
+/** Measures encrypted TCP beside the latest release. */
 @OnKernel(LabKernel.QEMU)
-@Needs(Need.UNGUARDED_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 class EncryptedReleaseBench {
     private static final int ROUNDS = 40;
 
@@ -32,8 +32,8 @@ class EncryptedReleaseBench {
             String name = vxlanDevices ? "encrypted VXLAN devices" : "encrypted openvswitch";
             String[] flags = {SharedPair.PASSWORD, "--host-rules=nftables", "--no-openvswitch=" + vxlanDevices};
             TcpPath current = connect(name, Environment.program(), lab.node(1), lab.node(2), flags);
-            TcpPath release = connect(
-                    "release 19bd310c", Releases.program(Need.UNGUARDED_RELEASE), lab.node(3), lab.node(4), flags);
+            TcpPath release =
+                    connect("latest release", Releases.program(Need.LATEST_RELEASE), lab.node(3), lab.node(4), flags);
 
             TcpPath.measure(ROUNDS, current, release);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures the outage when one of three nodes migrates from Weave Net ({@code FASTDP_E2E_ORIGINAL}) and back. */
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 class WeaveMigrationBench {
     private static final int ROUNDS = 3;
     private static final double PING_INTERVAL = 0.05;
@@ -50,7 +50,7 @@ class WeaveMigrationBench {
 
             Map<String, List<Double>> silences = new TreeMap<>();
             Map<String, Path> programs = ImmutableMap.of(
-                    "fastdp", Environment.program(), "release 290da586", Releases.program(Need.PREVIOUS_RELEASE));
+                    "fastdp", Environment.program(), "the latest release", Releases.program(Need.LATEST_RELEASE));
             Node node = nodes.get(0);
             Agent agent = agents.get(0);
             for (int round = 0; round < ROUNDS; round++) {

@@ -115,13 +115,13 @@ record AgentAmongPeers(Variant variant, int nodes, int pods) {
         }
     }
 
-    /** Records the CPU time until all peers are connected, relative to that of an earlier release. */
-    void compareConnecting(String release, Path program) {
-        double before = secondsToConnect(program);
+    /** Records the CPU time until all peers are connected, relative to that of the latest release. */
+    void compareConnecting(Path release) {
+        double before = secondsToConnect(release);
         double now = secondsToConnect(Environment.program());
-        record("CPU time until all peers are connected, release " + release, before, "s");
+        record("CPU time until all peers are connected, latest release", before, "s");
         record("CPU time until all peers are connected", now, "s");
-        record("CPU time until all peers are connected, relative to " + release, now / before, "", 0.2);
+        record("CPU time until all peers are connected, relative to the latest release", now / before, "", 1.1);
     }
 
     private double secondsToConnect(Path program) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @OnKernel(LabKernel.ANY)
 @MeasuresMemory
-@Needs(Need.UNTUNED_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 class ScaleBench {
     private static final Duration PATIENCE = Duration.ofMinutes(15);
 
@@ -90,9 +90,9 @@ class ScaleBench {
 
     @Test
     @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = "(?!sleeve:1000(,|$)).+")
-    void connectingBesideAnEarlierRelease() {
+    void connectingBesideTheLatestRelease() {
         new AgentAmongPeers(AgentAmongPeers.Variant.SLEEVE, AgentAmongPeers.LARGE, 100)
-                .compareConnecting("6ae3d3f6", Releases.program(Need.UNTUNED_RELEASE));
+                .compareConnecting(Releases.program(Need.LATEST_RELEASE));
     }
 
     @Test

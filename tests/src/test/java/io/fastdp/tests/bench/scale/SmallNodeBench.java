@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Measures the memory and the wake-ups of an idle agent with one peer, beside the release 6ae3d3f6. */
+/** Measures the memory and the wake-ups of an idle agent with one peer, beside the latest release. */
 @OnKernel(LabKernel.ANY)
 @MeasuresMemory
-@Needs(Need.UNTUNED_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 class SmallNodeBench {
     private static final Duration SETTLING = Duration.ofSeconds(70);
     private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(10);
@@ -58,7 +58,7 @@ class SmallNodeBench {
 
     private record Measured(Setup setup, boolean isRelease, Agent agent) {
         void record(String what, double value, String unit, Map<Setup, Goal> goals) {
-            String name = (isRelease ? "release 6ae3d3f6, idle " : "idle agent ") + setup.description + ": " + what;
+            String name = (isRelease ? "latest release, idle " : "idle agent ") + setup.description + ": " + what;
             if (!isRelease && goals.containsKey(setup)) {
                 Figures.record(Subject.AGENT, name, value, unit, goals.get(setup));
             } else {
@@ -75,7 +75,7 @@ class SmallNodeBench {
             for (Setup setup : Setup.values()) {
                 all.add(new Measured(setup, false, startPair(lab, all.size(), Environment.program(), setup)));
                 all.add(new Measured(
-                        setup, true, startPair(lab, all.size(), Releases.program(Need.UNTUNED_RELEASE), setup)));
+                        setup, true, startPair(lab, all.size(), Releases.program(Need.LATEST_RELEASE), setup)));
             }
             Await.pause(SETTLING);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Random plans with the settings of the main configuration, but with VXLAN devices. */
 @Thorough
 @RunsIn(Configuration.MAIN)
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 @Seeds({2, 3, 4, 6, 7})
 class RandomFaultsEncryptedVxlanIT {
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Random plans with VXLAN devices. */
 @Thorough
 @RunsIn(Configuration.VXLAN)
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 @Seeds({7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
 class RandomFaultsIT {
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Random plans in the main configuration. The outages of these seeds end just after each of the timeouts. */
 @Thorough
 @RunsIn(Configuration.MAIN)
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 @Seeds({1, 3, 5, 7, 9, 11, 13, 15, 17, 19})
 class RandomFaultsMainIT {
     @Test

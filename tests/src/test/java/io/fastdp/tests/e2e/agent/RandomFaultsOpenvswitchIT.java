@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Random plans with openvswitch on a kernel without nftables, most of them with a password. */
 @Thorough
 @OnKernel(LabKernel.UML)
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 @Seeds({1, 2, 3, 4, 5, 6})
 class RandomFaultsOpenvswitchIT {
     @Test

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** With a password, no change of a host's NAT rules, addresses or routes makes a frame readable on the wire. */
 @Thorough
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 @RunsIn({Configuration.OPENVSWITCH, Configuration.MAIN})
 class HostChangesIT {
     private static final String PATTERN = "5ec2e75ec2e75ec2e7";
@@ -176,27 +176,22 @@ class HostChangesIT {
     }
 
     @Test
-    void earlierReleaseRemovesTheNewPoliciesAndWorksBesideTheTable() throws IOException {
+    void framesStayEncryptedAfterARollback() throws IOException {
         try (NodePair pair = start(Lab.Underlay.IPV4, false);
                 MarkedDatagrams datagrams = new MarkedDatagrams(pair)) {
             Cluster cluster = pair.cluster();
-            long policies = cluster.node(1).countXfrm("policy");
             cluster.agent(1).stop();
 
-            cluster.relaunch(1, Releases.program(Need.PREVIOUS_RELEASE)).awaitEstablished("fastdp", 1);
+            cluster.relaunch(1, Releases.program(Need.LATEST_RELEASE)).awaitEstablished("fastdp", 1);
+            HostChange.SOURCE_NAT.make(cluster.node(1));
 
             datagrams.awaitArrival();
-            Await.until(
-                    "removal",
-                    Lab.COMMAND_LIMIT,
-                    cluster::logs,
-                    () -> cluster.node(1).countXfrm("policy") == policies - 1);
         }
     }
 
     /** The flow's packets keep its conntrack entry alive, so only the agent can end the translation. */
     @Test
-    void upgradeRecoversAFlowThatTheEarlierReleaseHasLeaked() throws IOException {
+    void agentRecoversAFlowThatWasTranslatedWhileNothingProtectedIt() throws IOException {
         try (NodePair pair = start(Lab.Underlay.IPV4, false);
                 PayloadWatch wire =
                         PayloadWatch.on(pair.cluster().node(1), HexFormat.of().parseHex(PATTERN))) {
@@ -206,8 +201,8 @@ class HostChangesIT {
             node.run("nft", "delete table ip fastdp-ipsec").orFail();
             node.run("nft", "table ip tracking { chain c { type filter hook output priority 0; ct state new; }; }")
                     .orFail();
-            cluster.relaunch(1, Releases.program(Need.PREVIOUS_RELEASE)).awaitEstablished("fastdp", 1);
             HostChange.SOURCE_NAT.make(node);
+            node.run("ip", "xfrm", "policy", "flush").orFail();
             RunningCommand ping = pair.left()
                     .start(
                             "ping",
@@ -225,7 +220,6 @@ class HostChangesIT {
                     cluster::logs,
                     () -> !wire.take().isEmpty());
 
-            cluster.agent(1).stop();
             cluster.relaunch(1).awaitEstablished("fastdp", 1);
 
             ping.await(Lab.COMMAND_LIMIT).orFail();

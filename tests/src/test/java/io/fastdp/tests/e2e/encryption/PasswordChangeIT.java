@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The password changes on nodes with ESP, of which the third is lost. Its held path alone would last five minutes. */
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 class PasswordChangeIT {
     @AutoClose
     private final Lab lab = Lab.open();
@@ -123,7 +123,7 @@ class PasswordChangeIT {
         connect(
                 password,
                 dials,
-                (peers, flag) -> Agent.launch(Releases.program(Need.PREVIOUS_RELEASE), lab.node(2), peers, flag));
+                (peers, flag) -> Agent.launch(Releases.program(Need.LATEST_RELEASE), lab.node(2), peers, flag));
     }
 
     @Thorough

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** The guard's table is installed, repaired, inherited and removed. */
 @AnyConfiguration
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 class SourceGuardLifecycleIT {
     /** This also proves that the forgeries of the other tests work. */
     @Test
@@ -133,7 +133,7 @@ class SourceGuardLifecycleIT {
             net.awaitOwned(net.victim.address(), true);
             GuardHooks.awaitIngress(node);
             net.cluster.agent(1).kill();
-            net.cluster.relaunch(1, Releases.program(Need.PREVIOUS_RELEASE)).awaitEstablished("fastdp", 1);
+            net.cluster.relaunch(1, Releases.program(Need.LATEST_RELEASE)).awaitEstablished("fastdp", 1);
             node.detach(net.victim);
 
             TestPod reused = node.pod("reused", net.victim.cidr());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Invites and joins hosts with a real systemd, also by mistake, during a change of the password, and across releases. */
 @AnyConfiguration(repeatedInMain = false)
 @Thorough
-@Needs({Need.SYSTEMD_ROOT, Need.PACKAGE, Need.UNGUARDED_RELEASE})
+@Needs({Need.SYSTEMD_ROOT, Need.PACKAGE, Need.LATEST_RELEASE})
 class JoinIT {
     private static final String BOOTSTRAP = "/opt/fastdp/bootstrap-node ";
     private static final String JOIN = BOOTSTRAP + "--join /root/invitation";
@@ -132,8 +132,7 @@ class JoinIT {
         for (SystemdHost host : List.of(first, second)) {
             host.connect();
             Lab.shell("cp -a '%s/.' '%s/old' && cp -a '%s' '%2$s/new'"
-                            .formatted(
-                                    Need.UNGUARDED_RELEASE.location(), host.file("root"), Environment.installation()))
+                            .formatted(Need.LATEST_RELEASE.location(), host.file("root"), Environment.installation()))
                     .orFail();
         }
         first.shell("echo earlier-password >/root/password; /root/old/bootstrap-node --password-file /root/password"

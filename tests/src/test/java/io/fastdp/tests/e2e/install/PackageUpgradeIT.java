@@ -17,10 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades two Docker hosts with a real systemd from the release 88542840 by {@code apt install}, during a ping. */
+/** Upgrades two Docker hosts with a real systemd from the latest release by {@code apt install}, during a ping. */
 @AnyConfiguration(repeatedInMain = false)
 @Thorough
-@Needs({Need.SYSTEMD_ROOT, Need.EARLIER_ARTIFACTS, Need.TRIAL_RELEASE})
+@Needs({Need.SYSTEMD_ROOT, Need.LATEST_RELEASE, Need.LATEST_ARTIFACTS, Need.TRIAL_RELEASE})
 class PackageUpgradeIT {
     @AutoClose
     private final Lab lab = Lab.open();
@@ -35,7 +35,7 @@ class PackageUpgradeIT {
     void theNewVersionRunsAndNoPingIsLost() {
         host1 = SystemdHost.create(1);
         host2 = SystemdHost.create(2);
-        List.of(host1, host2).forEach(this::installEarlierRelease);
+        List.of(host1, host2).forEach(this::installLatestRelease);
         host1.await("fastdp status connections | grep 'established *fastdp'");
         for (SystemdHost host : List.of(host1, host2)) {
             host.shell("docker " + DockerNode.CREATE_NETWORK + "--subnet 10.32.0.0/12 lab");
@@ -49,7 +49,7 @@ class PackageUpgradeIT {
         upgrade(host1);
         assertThat(host1.attempt("fastdp doctor").output())
                 .contains("note: the nodes run different versions", version + ": this node")
-                .contains(Releases.EARLIER_VERSION + ": host2");
+                .contains(Releases.latestVersion() + ": host2");
         upgrade(host2);
 
         CommandResult doctor = host1.attempt("fastdp doctor");
@@ -60,13 +60,13 @@ class PackageUpgradeIT {
         container(host2, "new").awaitPing(left, this::logs);
     }
 
-    private void installEarlierRelease(SystemdHost host) {
+    private void installLatestRelease(SystemdHost host) {
         host.connect();
         host.shell("rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*; cd /tmp\n" + DockerNode.IMAGE);
-        host.copy(Releases.earlier("fastdp.deb").toString(), "/opt/earlier.deb");
+        host.copy(Releases.latest("fastdp.deb").toString(), "/opt/earlier.deb");
         host.shell("apt install -y /opt/earlier.deb");
         host.shell("/opt/fastdp/bootstrap-node --docker " + host1.address() + " " + host2.address());
-        assertThat(host.shell("fastdp version")).endsWith("agent  " + Releases.EARLIER_VERSION);
+        assertThat(host.shell("fastdp version")).endsWith("agent  " + Releases.latestVersion());
     }
 
     /** With {@code -y}, apt refuses a package that sorts before the installed one. */

@@ -18,10 +18,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a real Kubernetes cluster from the release 88542840 by {@code kubectl apply}, during a ping. */
+/** Upgrades a real Kubernetes cluster from the latest release by {@code kubectl apply}, during a ping. */
 @AnyConfiguration(repeatedInMain = false)
 @Thorough
-@Needs({Need.KUBERNETES, Need.IMAGE, Need.EARLIER_ARTIFACTS, Need.TRIAL_RELEASE})
+@Needs({Need.KUBERNETES, Need.IMAGE, Need.LATEST_RELEASE, Need.LATEST_ARTIFACTS, Need.TRIAL_RELEASE})
 class RealKubernetesUpgradeIT {
     @AutoClose
     private final Lab lab = Lab.open();
@@ -34,8 +34,8 @@ class RealKubernetesUpgradeIT {
                 lab,
                 2,
                 new ClusterConditions()
-                        .images(Releases.earlier("fastdp.tar"), Releases.trial("fastdp-VERSION-image.tar")));
-        rollOut(Releases.earlier("fastdp.yaml"), Releases.EARLIER_VERSION);
+                        .images(Releases.latest("fastdp.tar"), Releases.trial("fastdp-VERSION-image.tar")));
+        rollOut(Releases.latest("fastdp.yaml"), Releases.latestVersion());
         TestPod web = run("web", 1);
         TestPod client = run("client", 2);
         client.awaitPing(web, kubernetes::logs);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** NAT traversal on Kubernetes, beside agents that lack it, and through a change of the password. */
 @Thorough
-@Needs(Need.PREVIOUS_RELEASE)
+@Needs(Need.LATEST_RELEASE)
 class NatDeploymentsIT {
     private NatCluster cluster;
 
@@ -77,13 +77,13 @@ class NatDeploymentsIT {
     }
 
     @Test
-    void releasedAgentKeepsItsPathsBesideTunnels() {
+    void releasedAgentWithoutTheFlagKeepsItsPathsBesideTunnels() {
         cluster.launch(1, FLAG, PASSWORD);
         cluster.launch(2, FLAG, PASSWORD);
         cluster.add(
                 3,
                 Agent.launch(
-                        Releases.program(Need.PREVIOUS_RELEASE),
+                        Releases.program(Need.LATEST_RELEASE),
                         cluster.node(3),
                         List.of(),
                         PASSWORD,

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Test;
 
 /** A pod reaches the addresses of the names that a cluster policy lists, at its first attempt, and no others. */
 @AnyConfiguration
-@Needs(Need.PREVIOUS_RELEASE)
 class DomainNamePolicyIT {
     private static final int NAMES = Environment.thorough() ? 1000 : 100;
     private static final int RESOLVER_TIMEOUT_MILLIS = 5000;
@@ -180,7 +179,8 @@ class DomainNamePolicyIT {
 
     @Thorough
     @Test
-    void rollbackEndsTheRulesAndKeepsNetworkPolicy() throws IOException {
+    @Needs(Need.LATEST_RELEASE)
+    void rollbackKeepsTheRules() throws IOException {
         try (BuildJobNetwork network = new BuildJobNetwork()) {
             KubernetesNode kubernetes = network.kubernetes();
             kubernetes.allow("dns", "build");
@@ -188,16 +188,10 @@ class DomainNamePolicyIT {
             network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("1.ok.test")));
 
             network.agent().stop();
-            kubernetes.launch(Releases.program(Need.PREVIOUS_RELEASE), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+            kubernetes.launch(Releases.program(Need.LATEST_RELEASE), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
             kubernetes.awaitEnforced();
 
-            network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("2.no.test")));
-            assertThat(kubernetes
-                            .node()
-                            .run("nft", "list table inet fastdp-policy")
-                            .output())
-                    .contains("ingress/shop/dns")
-                    .doesNotContain("tiers");
+            network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("2.no.test"), resolve("2.ok.test")));
         }
     }
 

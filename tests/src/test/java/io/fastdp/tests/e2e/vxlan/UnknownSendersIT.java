@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 @RunsIn({Configuration.VXLAN, Configuration.OPENVSWITCH})
 @Thorough
-@Needs(Need.EARLIER_ARTIFACTS)
+@Needs(Need.LATEST_RELEASE)
 @AlsoOnKernel(LabKernel.UML)
 class UnknownSendersIT {
     private static final String TUNNELS = "--no-openvswitch";
@@ -89,7 +89,6 @@ class UnknownSendersIT {
     @Test
     void restartsDowngradeAndUpgradeLeaveNoGapAndLoseNothing() {
         start(Lab.Underlay.IPV4);
-        Path earlier = earlierRelease();
         TestPod bystander = lab.node(1).pod("bystander", "10.32.1.2/12");
         lab.node(1).awaitSaved(lab.node(2), source);
         ContinuousPing ping = ContinuousPing.start(source, bystander);
@@ -99,7 +98,7 @@ class UnknownSendersIT {
         agent.kill();
         launch(Environment.program(), TUNNELS);
         StringBuilder formerLogs = new StringBuilder();
-        for (Path program : List.of(earlier, Environment.program())) {
+        for (Path program : List.of(Releases.program(Need.LATEST_RELEASE), Environment.program())) {
             agent.stop();
             formerLogs.append(agent.log());
             assertThat(tables()).doesNotContain(TABLE);
@@ -171,12 +170,6 @@ class UnknownSendersIT {
     private void launch(Path program, String type) {
         agent = Agent.launch(program, lab.node(1), List.of(lab.node(2)), type);
         agent.awaitEstablished("fastdp", 1);
-    }
-
-    private Path earlierRelease() {
-        Path root = lab.directory("earlier");
-        Lab.shell("dpkg-deb -x " + Releases.earlier("fastdp.deb") + " " + root).orFail();
-        return root.resolve("opt/fastdp/bin/fastdp");
     }
 
     private void assertRefused() {

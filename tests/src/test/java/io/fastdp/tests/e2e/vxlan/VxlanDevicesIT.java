@@ -6,13 +6,10 @@ import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
-import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.run.Configuration;
-import io.fastdp.tests.lab.run.Need;
-import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.traffic.EchoCounters;
@@ -235,25 +232,6 @@ class VxlanDevicesIT {
 
         lab.node(2).fastdp("reset").orFail();
         assertThat(lab.node(2).links()).noneMatch(link -> link.startsWith("vethwe"));
-    }
-
-    @Thorough
-    @Test
-    @Needs(Need.FIRST_RELEASE)
-    void earlierReleaseFindsNoTunnelsAfterAKill() {
-        start(TUNNELS, TUNNELS);
-        awaitEstablished(1, "fastdp", 1);
-        awaitTraffic(1, 2);
-
-        agents.get(2).kill();
-        agents.put(2, Agent.launch(Releases.program(Need.FIRST_RELEASE), lab.node(2), List.of(lab.node(1))));
-
-        awaitEstablished(2, "", 1);
-        awaitTraffic(1, 2);
-        assertThat(tunnels(2)).isEmpty();
-        assertThat(agents.get(2).metric("fastdp_endpoints{where=\"local\"}"))
-                .isEqualTo(agents.get(1).metric("fastdp_endpoints{where=\"local\"}"));
-        assertThat(logs()).doesNotContain("moved from here");
     }
 
     private void startLine(String... types) {

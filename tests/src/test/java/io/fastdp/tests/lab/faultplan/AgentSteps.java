@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** The steps that stop, start and reconfigure agents. The kernel keeps forwarding meanwhile. */
-record AgentSteps(FaultCluster cluster, Supplier<Path> previousRelease) {
+record AgentSteps(FaultCluster cluster, Supplier<Path> latestRelease) {
     private static final Duration LATE_CONNECTION = Duration.ofSeconds(5);
 
     enum Signal {
@@ -61,23 +61,9 @@ record AgentSteps(FaultCluster cluster, Supplier<Path> previousRelease) {
         restart(host, Signal.TERM);
     }
 
-    /** Rolls a host back to the previous release, or upgrades it again. */
+    /** Rolls a host back to the latest release, or upgrades it again. */
     void switchVersion(Host host) {
-        require(!host.has(Feature.ISOLATE_SUBNETS), "a network without isolation, which the previous release lacks");
-        host.install(host.isCurrent() ? previousRelease.get() : Environment.program());
+        host.install(host.isCurrent() ? latestRelease.get() : Environment.program());
         restart(host, Signal.TERM);
-    }
-
-    /** Precedes the reuse of an absent host's addresses, which the previous release is known to get wrong. */
-    void upgradeAll() {
-        for (Host host : cluster.hosts()) {
-            if (!host.isCurrent()) {
-                cluster.journal().note("  upgrading " + host);
-                host.install(Environment.program());
-                if (host.agent().isRunning()) {
-                    restart(host, Signal.TERM);
-                }
-            }
-        }
     }
 }

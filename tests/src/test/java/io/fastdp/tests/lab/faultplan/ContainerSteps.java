@@ -67,9 +67,6 @@ final class ContainerSteps {
     /** Starts a container with a chosen address. */
     void claim(String slot, Host host, Attachment attachment, String address) {
         boolean partitioned = !run.recovery().isMeshed();
-        if (partitioned) {
-            run.agents().upgradeAll();
-        }
         boolean started = containers.start(containers.create(slot, host, attachment), Optional.of(address));
         unconfirmedClaim |= started && partitioned;
     }

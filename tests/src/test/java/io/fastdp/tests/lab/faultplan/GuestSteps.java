@@ -47,7 +47,7 @@ final class GuestSteps {
     /** Starts the target pod of a migration, or boots the guest if it does not run. */
     void prepare(Host host) {
         forgetDeadPods();
-        require(host.agent().answers() && host.isCurrent(), "an agent of this version that answers");
+        require(host.agent().answers(), "an agent that answers");
         require(
                 target.isEmpty()
                         && Stream.concat(current.stream(), ended.stream()).noneMatch(pod -> pod.host() == host),

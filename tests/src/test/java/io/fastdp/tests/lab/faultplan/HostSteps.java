@@ -4,7 +4,6 @@ import static io.fastdp.tests.lab.faultplan.NotApplicableException.require;
 
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
-import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.faultplan.cluster.Attachment;
 import io.fastdp.tests.lab.faultplan.cluster.Container;
 import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
@@ -44,10 +43,6 @@ final class HostSteps {
         loseState(host);
         host.agent().kill();
         host.replaceDisk();
-        if (!host.isCurrent()) {
-            // The previous release does not save the bridge's address again, and so loses it at the next reboot.
-            host.install(Environment.program());
-        }
         host.agent().start();
     }
 
@@ -70,7 +65,6 @@ final class HostSteps {
      * that of its bridge. They must work while the host is still away.
      */
     void removePeer(Host host, Host successor) {
-        run.agents().upgradeAll();
         run.recovery().heal();
         loseState(host);
         List<String> addresses = new ArrayList<>(host.bridgeAddresses());
@@ -99,7 +93,7 @@ final class HostSteps {
 
     /** Runs {@code fastdp reset}, which may refuse if no peer can take the host's addresses. */
     void reset(Host host) {
-        require(host.agent().answers() && host.isCurrent(), "an agent of this version that answers");
+        require(host.agent().answers(), "an agent that answers");
         loseState(host);
         CommandResult result = host.node().program("reset", host.dbPrefixFlag());
         if (result.succeeded()) {

@@ -40,7 +40,7 @@ record NetworkSteps(FaultCluster cluster) {
 
     /** Changes a host's NAT rules, addresses or routes. Only what the security page promises to withstand is done. */
     void changeHost(Host host, HostChange change) {
-        require(host.isOn() && host.isCurrent(), "a host that is on, with the current release");
+        require(host.isOn(), "a host that is on");
         require(cluster.kernel().nftables() || !change.needsNftables(), "nftables");
         require(change != HostChange.LEGACY_SOURCE_NAT || !cluster.kernel().nftables(), "a kernel without nftables");
         require(change.isCoveredByPolicies() || cluster.wire().isGuarded(host), "the agent's nftables table");
@@ -59,8 +59,6 @@ record NetworkSteps(FaultCluster cluster) {
     }
 
     void deleteDevice(Host host, String prefix) {
-        // The previous release leaves its containers with the MTU of a deleted bridge.
-        require(host.isCurrent() || !prefix.equals("weave"), "the current release");
         changeDevice(host, prefix, "delete");
     }
 

@@ -22,7 +22,6 @@ final class PasswordSteps {
     /** Gives a host the next password. If it has that already, the change is completed on all hosts. */
     void advance(Host host) {
         require(host.has(Feature.PASSWORD), "a password");
-        run.agents().upgradeAll();
         if (!add(host)) {
             complete();
         }
@@ -30,7 +29,6 @@ final class PasswordSteps {
 
     void complete() {
         if (!withNext.isEmpty()) {
-            run.agents().upgradeAll();
             List<Host> hosts = run.cluster().hosts();
             hosts.forEach(this::add);
             run.recovery().heal();

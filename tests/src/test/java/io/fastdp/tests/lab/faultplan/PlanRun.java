@@ -25,14 +25,14 @@ public final class PlanRun implements AutoCloseable {
      * Creates the cluster.
      *
      * @param name the start of the name of the run's directory in the lab's results
-     * @param previousRelease the program to which {@code switch-version} rolls back
+     * @param latestRelease the program to which {@code switch-version} rolls back
      */
-    public PlanRun(String name, Plan plan, Supplier<Path> previousRelease) {
+    public PlanRun(String name, Plan plan, Supplier<Path> latestRelease) {
         this.plan = plan;
         cluster = new FaultCluster(plan.nodes(), plan.features(), Journal.open(name));
         checker = new Checker(cluster);
         containers = new ContainerSteps(this);
-        agents = new AgentSteps(cluster, previousRelease);
+        agents = new AgentSteps(cluster, latestRelease);
         hosts = new HostSteps(this);
         guests = new GuestSteps(this);
         network = new NetworkSteps(cluster);

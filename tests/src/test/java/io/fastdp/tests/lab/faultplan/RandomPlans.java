@@ -20,7 +20,7 @@ public final class RandomPlans {
         String replayed = System.getenv().getOrDefault("FASTDP_E2E_PLAN", "");
         String name = replayed.isBlank() ? "seed-" + Environment.seed() : "replay";
         Plan plan = replayed.isBlank() ? generated : Plan.parse(replayed);
-        try (PlanRun run = new PlanRun(name, plan, () -> Releases.program(Need.PREVIOUS_RELEASE))) {
+        try (PlanRun run = new PlanRun(name, plan, () -> Releases.program(Need.LATEST_RELEASE))) {
             run.assertPasses();
         }
     }

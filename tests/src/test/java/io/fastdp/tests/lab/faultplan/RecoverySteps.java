@@ -84,7 +84,7 @@ final class RecoverySteps {
         heal();
         run.checker().checkAll();
         if (cluster.kernel().nftables()) {
-            cluster.hosts().stream().filter(Host::isCurrent).forEach(cluster.wire()::onGuarded);
+            cluster.hosts().forEach(cluster.wire()::onGuarded);
         }
         healedAt = System.nanoTime();
         if (sizesAtFirstCheck.isEmpty()) {

@@ -24,6 +24,7 @@ public enum Need {
     /** An image registry, and a client for it. */
     REGISTRY,
     PREVIOUS_RELEASE,
+    /** The program of the latest release. */
     LATEST_RELEASE,
     KUBERNETES,
     IMAGE,
@@ -37,16 +38,8 @@ public enum Need {
     COREDNS,
     HELM,
     NOMAD,
-    /** The program of the first release, which knows no VXLAN devices. */
-    FIRST_RELEASE,
-    /** The program of the first release that had a package. */
-    EARLIER_RELEASE,
-    /** The package, the image and the manifest of that release. */
-    EARLIER_ARTIFACTS,
-    /** The baseline of the benchmarks of memory and scale. */
-    UNTUNED_RELEASE,
-    /** The last release without the guard against cleartext, and without the ESP offload. */
-    UNGUARDED_RELEASE,
+    /** The package, the image and the manifest of the latest release. */
+    LATEST_ARTIFACTS,
     /** The package and the image for arm64. */
     ARM64_ARTIFACTS,
     ARM64_ROOT,

@@ -75,7 +75,7 @@ public final class AgentProcess {
         command.addAll(List.of(
                 host.runDirectory().toString(),
                 cluster.journal()
-                        .file(host + (host.isCurrent() ? ".log" : "-previous.log"))
+                        .file(host + (host.isCurrent() ? ".log" : "-release.log"))
                         .toString(),
                 host.program().toString(),
                 "launch"));

@@ -68,14 +68,14 @@ public final class BackgroundTraffic {
     }
 
     /**
-     * Demands every datagram from now on. Three kinds of host are exempt: sleeve stops with its agent, the previous
-     * release loses packets after a slow restart, and a host with two addresses may reconnect from the other one.
+     * Demands every datagram from now on. Two kinds of host are exempt: sleeve stops with its agent, and a host with two
+     * addresses may reconnect from the other one.
      */
     public synchronized void forbidLoss() {
         heldSince.clear();
         lossy.clear();
         cluster.hosts().stream()
-                .filter(host -> host.hasOnlySleeve() || !host.isCurrent() || host.hasSecondAddress())
+                .filter(host -> host.hasOnlySleeve() || host.hasSecondAddress())
                 .forEach(lossy::add);
     }
 

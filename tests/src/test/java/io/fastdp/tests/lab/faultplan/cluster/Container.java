@@ -73,8 +73,7 @@ public final class Container {
 
     void registerName() {
         String path = "/name/%s/%s?fqdn=%s.weave.local".formatted(identifier(), address(), slot);
-        // The previous release answers before it has saved the change, so the request is repeated after faults.
-        named = named || (host.agent().api().request("PUT", path).succeeded() && host.isCurrent());
+        named = named || host.agent().api().request("PUT", path).succeeded();
     }
 
     /** Notes that the name was lost with the host's disk, so that it must be registered again. */

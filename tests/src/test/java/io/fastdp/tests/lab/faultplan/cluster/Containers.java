@@ -78,11 +78,8 @@ public final class Containers {
 
     private void end(Container container, boolean detach) {
         cluster.traffic().disconnect(container);
-        if (running.remove(container.slot(), container)) {
-            boolean saved = container.unregisterName() && container.host().isCurrent();
-            if (!saved) {
-                stillNamed.add(container);
-            }
+        if (running.remove(container.slot(), container) && !container.unregisterName()) {
+            stillNamed.add(container);
         }
         if (!detach || !container.release()) {
             unreleased.add(container);

@@ -24,10 +24,6 @@ public enum Feature {
         return flag;
     }
 
-    boolean isInPreviousRelease() {
-        return this != EBPF && this != FLOWS && this != ESP_OFFLOAD && this != NO_SOURCE_GUARD && this != RESTRICT_API;
-    }
-
     /** Whether toggling the flag replaces the node's data path, which pauses its traffic. */
     public boolean changesDataPath() {
         return this == NO_FASTDP || this == NO_OPENVSWITCH;

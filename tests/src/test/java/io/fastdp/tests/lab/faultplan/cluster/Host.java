@@ -152,9 +152,8 @@ public final class Host {
         cluster.containers().on(this).forEach(Container::forgetName);
     }
 
-    /** Whether the flag is set, and the installed release knows it. */
     public boolean has(Feature feature) {
-        return features.contains(feature) && (isCurrent() || feature.isInPreviousRelease());
+        return features.contains(feature);
     }
 
     /** Changes a flag of the next agent. */
@@ -169,9 +168,6 @@ public final class Host {
 
     /** Chooses the program of the next agent. */
     public void install(Path next) {
-        cluster.traffic().allowLoss(this);
-        undoChange(any -> true); // The previous release would send cleartext.
-        cluster.wire().onUnguarded(this);
         program = next;
     }
 
@@ -179,7 +175,7 @@ public final class Host {
         return program;
     }
 
-    /** Whether the program under test is installed, and not the previous release. */
+    /** Whether the program under test is installed, and not the latest release. */
     public boolean isCurrent() {
         return program.equals(Environment.program());
     }

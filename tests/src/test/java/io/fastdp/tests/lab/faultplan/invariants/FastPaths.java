@@ -35,8 +35,7 @@ record FastPaths(FaultCluster cluster) implements Invariant {
         return cluster.kernel().nftables()
                 && host.has(Feature.DIRECT_ROUTING)
                 && peer.has(Feature.DIRECT_ROUTING)
-                && !host.has(Feature.PASSWORD)
-                && host.isCurrent() == peer.isCurrent();
+                && !host.has(Feature.PASSWORD);
     }
 
     private static void checkDirect(AgentReport report, Host peer, Violations found) {

@@ -25,23 +25,19 @@ record KernelEntries(FaultCluster cluster) implements Invariant {
     @Override
     public void check(Violations found) throws IOException {
         Set<String> free = cluster.freeAddresses();
-        boolean mixed = !cluster.hosts().stream().allMatch(Host::isCurrent);
+        // After a rollback, no agent updates the tables that only the program under test knows.
         for (Host host : cluster.hosts().stream().filter(Host::isCurrent).toList()) {
             Map<String, List<String>> tables = KernelTables.of(host);
             if (cluster.kernel().nftables() && !host.has(Feature.NO_SOURCE_GUARD)) {
                 Set<String> guarded = addressesIn(tables.getOrDefault(GUARD, List.of()));
                 cluster.containers().all().stream()
-                        .filter(each -> each.host().isCurrent() && !guarded.contains(each.address()))
+                        .filter(each -> !guarded.contains(each.address()))
                         .forEach(each -> found.add(Kind.UNGUARDED_ADDRESS, each + " is unknown on " + host));
             }
             // Its rules name the bounds of a network, and no container.
             tables.remove("table bridge fastdp-subnets");
             // Its counters outlive their containers on purpose, and expire by themselves.
             tables.keySet().removeIf(name -> name.endsWith("fastdp-flows"));
-            if (mixed) {
-                // A host that was rolled back to a release without the guard cannot withdraw what it has announced.
-                tables.keySet().removeIf(name -> name.contains("fastdp-sources"));
-            }
             tables.forEach((name, lines) -> Sets.intersection(addressesIn(lines), free)
                     .forEach(address -> found.add(Kind.STALE_ENTRY, address + " in the " + name + " of " + host)));
         }

@@ -9,12 +9,9 @@ import io.fastdp.tests.lab.faultplan.cluster.Violations;
 record QuietDrops(FaultCluster cluster) implements Invariant {
     @Override
     public void check(Violations found) {
-        cluster.containers().all().stream()
-                .filter(each -> each.host().isCurrent())
-                .findFirst()
-                .ifPresent(container -> {
-                    CommandResult outcome = container.host().node().fastdp("drops", container.address(), "--time=1s");
-                    found.expect(outcome.output().startsWith("No "), Violation.Kind.DOCTOR, outcome.toString());
-                });
+        cluster.containers().all().stream().findFirst().ifPresent(container -> {
+            CommandResult outcome = container.host().node().fastdp("drops", container.address(), "--time=1s");
+            found.expect(outcome.output().startsWith("No "), Violation.Kind.DOCTOR, outcome.toString());
+        });
     }
 }

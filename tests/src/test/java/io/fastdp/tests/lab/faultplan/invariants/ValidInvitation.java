@@ -19,7 +19,7 @@ public record ValidInvitation(FaultCluster cluster) implements Invariant {
     public void check(Violations found) throws IOException {
         Host member = cluster.host(1);
         Host guest = Iterables.getLast(cluster.hosts());
-        if (!member.has(Feature.PASSWORD) || !member.isCurrent()) {
+        if (!member.has(Feature.PASSWORD)) {
             return;
         }
         Path settings = Files.writeString(
