@@ -29,7 +29,6 @@ public final class Features {
             new GuestFeature(),
             new FlowsFeature(),
             new IsolationFeature(),
-            new RestrictedApiFeature(),
             new PasswordFeature());
 
     private final List<Feature.Instance<?>> instances;

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The flags of {@code fastdp launch} with their help, in the order of that help. A flag is spelt as its constant, in
- * lower case and with hyphens. Names and defaults are Weave Net's, so that its manifests and scripts work unchanged;
+ * lower case and with hyphens. Names and most defaults are Weave Net's, so that its manifests and scripts work unchanged;
  * fastdp adds a few, such as {@code --password-file} and {@code --host-rules}.
  */
 public enum LaunchFlag {
@@ -41,8 +41,9 @@ public enum LaunchFlag {
     RESUME(Group.CONNECTIONS, """
             Connect to the peers that the previous run saved under the same `--db-prefix`. You cannot also give peers
             as arguments."""),
-    MIN_PROTOCOL_VERSION(Group.CONNECTIONS, Kind.NUMBER, "NUMBER", "1", """
-            The lowest version of the mesh protocol to accept from other nodes: 1 or 2."""),
+    MIN_PROTOCOL_VERSION(Group.CONNECTIONS, Kind.NUMBER, "NUMBER", "2", """
+            The lowest version of the mesh protocol to accept from other nodes: 1 or 2. The handshake of version 1 shows
+            the nodes' names in cleartext, and an attacker on the path can force it."""),
 
     PASSWORD_FILE(Group.ENCRYPTION, Kind.TEXT, "FILE", "", """
             Encrypt the traffic between nodes with the password in the first line of this file. All nodes need the same
@@ -186,9 +187,9 @@ public enum LaunchFlag {
     HTTP_ALLOWED_HOSTS(Group.INTERFACES, Kind.TEXT, "NAMES", "", """
             The host names, separated by commas, by which a browser may call the agent through a proxy on this node.
             IP addresses and `localhost` are always allowed, and scripts may use any name."""),
-    RESTRICT_API(Group.INTERFACES, """
+    RESTRICT_API(Group.INTERFACES, Kind.SWITCH, "", "true", """
             Accept changes and requests for support bundles on the control API only from root on this node. Other users
-            can still read the status."""),
+            can still read the status. With `--restrict-api=false`, only packet captures and `drops` need root."""),
     STATUS_ADDR(Group.INTERFACES, Kind.TEXT, "ADDRESS", "", """
             An additional address that serves only the read-only status pages and the metrics. Default: none."""),
     METRICS_ADDR(Group.INTERFACES, Kind.TEXT, "ADDRESS", "", """

@@ -50,15 +50,21 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
 
     private static final Set<LaunchFlag> ALL = Sets.union(BINDING, INHERITED);
 
+    /** These protections are off by default in 0.7.0, which may read an invitation, or a host's flags after a rollback. */
+    private static final Set<LaunchFlag> EXPLICIT =
+            Sets.immutableEnumSet(LaunchFlag.MIN_PROTOCOL_VERSION, LaunchFlag.RESTRICT_API);
+
     public NetworkFlags {
         values = Maps.immutableEnumMap(values);
     }
 
-    /** Selects the values that differ from the defaults. */
+    /** Selects the values that differ from the defaults, and the protections that are given explicitly. */
     public static NetworkFlags of(FlagValues all) {
         Map<LaunchFlag, String> values = Maps.toMap(ALL, flag -> all.text(flag).replaceAll("\\s", ""));
         return new NetworkFlags(Maps.filterEntries(
-                values, each -> !each.getValue().equals(each.getKey().defaultValue())));
+                values,
+                each -> !each.getValue().equals(each.getKey().defaultValue())
+                        || (EXPLICIT.contains(each.getKey()) && all.isGiven(each.getKey()))));
     }
 
     /** Reads the result of {@link #byName}. No other flag is accepted, and no value that would need quotes. */
@@ -80,6 +86,7 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
     Map<String, String> byName() {
         Map<String, String> byName = new LinkedHashMap<>();
         values.forEach((flag, value) -> byName.put(flag.flagName(), value));
+        EXPLICIT.forEach(flag -> byName.put(flag.flagName(), get(flag)));
         return byName;
     }
 
