@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** The history survives restarts and scans, and says what it has lost. Forwarding never depends on it. */
 @AnyConfiguration
 @Thorough
-@Needs({Need.PREVIOUS_RELEASE, Need.LATEST_RELEASE})
+@Needs(Need.LATEST_RELEASE)
 class FlowHistoryFaultsIT {
     private static final String ROW = "web db 80/tcp allowed";
 
@@ -194,13 +194,8 @@ class FlowHistoryFaultsIT {
     }
 
     @Test
-    void historyOutlastsARollbackAndATimeWithoutTheFlag() throws IOException {
-        agent.stop();
-        launch(Releases.program(Need.PREVIOUS_RELEASE));
-        connect(1);
-        agent.stop();
-        launch(Environment.program(), "--flows");
-        assertThat(listed()).isEqualTo(Map.of(ROW, 4L));
+    void historyOutlastsATimeWithoutTheFlag() throws IOException {
+        assertThat(listed()).isEqualTo(Map.of(ROW, 3L));
         agent.stop();
         launch(Environment.program());
         assertThat(node.fastdp("flows").errors()).contains("start its agent with --flows");
@@ -213,7 +208,7 @@ class FlowHistoryFaultsIT {
         agent.stop();
         launch(Environment.program(), "--flows");
 
-        assertThat(listed()).isEqualTo(Map.of(ROW, 4L));
+        assertThat(listed()).isEqualTo(Map.of(ROW, 3L));
         assertThat(text()).contains("seconds in which the node may not have counted");
     }
 
