@@ -23,7 +23,6 @@ public enum Need {
     PROFILER,
     /** An image registry, and a client for it. */
     REGISTRY,
-    PREVIOUS_RELEASE,
     /** The program of the latest release. */
     LATEST_RELEASE,
     KUBERNETES,
