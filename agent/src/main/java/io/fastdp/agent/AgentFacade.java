@@ -10,6 +10,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ProgramVersion;
+import io.fastdp.controller.membership.Members;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
@@ -148,6 +149,16 @@ final class AgentFacade implements AgentControl {
     @Override
     public void forget(List<String> peers) {
         agent.get().ifPresent(running -> running.core().mesh().forget(peers));
+    }
+
+    @Override
+    public Optional<Members> members() {
+        return agent.get().map(running -> running.core().forwarding().members());
+    }
+
+    @Override
+    public Optional<InetAddress> sourceFor(InetAddress destination) {
+        return agent.get().flatMap(running -> running.core().mesh().sourceFor(destination));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.NodeDevices;
 import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.status.CounterCollector;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.datapath.DataPath;
@@ -16,15 +17,19 @@ import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.loop.AgentLoop;
 import io.fastdp.controller.loop.EffectRunner;
 import io.fastdp.controller.loop.EndpointMoveCounter;
+import io.fastdp.controller.membership.Members;
 import io.fastdp.controller.membership.PathRevoker;
+import io.fastdp.controller.membership.WeaveNetNeighbours;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.controller.state.KnownPeers;
+import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateWriter;
 import io.fastdp.diagnostics.events.ForwardingChangeLogger;
+import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
@@ -32,6 +37,7 @@ import io.fastdp.mesh.MeshEvent;
 import io.fastdp.mesh.connection.NettyTransport;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.peer.PeerId;
+import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.sleeve.forwarder.SleeveConnections;
@@ -39,7 +45,10 @@ import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The second stage of the start: builds the mesh, the agent's loop and the allocator. Nothing is forwarded yet. */
 final class ForwardingStage {
@@ -66,6 +75,8 @@ final class ForwardingStage {
         OverlaySwitch overlay = overlay(sleeve);
         EndpointGossip gossip = endpointGossip(adopted);
         Mesh mesh = mesh(initial.live().self(), overlay);
+        Members members = agent.parts.add(members(adopted));
+        mesh.restrictTo(members);
         KnownPeers known = KnownPeers.follow(mesh, adopted.knownPeers());
         StateWriter writer =
                 agent.parts.add(new StateWriter(agent.stateFile, gossip, known, agent.clock, agent.problems));
@@ -86,8 +97,10 @@ final class ForwardingStage {
                 agent.queue);
         AgentLoop loop = agent.parts.add(new AgentLoop(initial, agent.queue, effects, agent.clock));
         Optional<IpamIntegration> addresses = devices.store().map(store -> addressing(store, mesh, known));
+        addresses.ifPresent(ipam -> ipam.host().listen(status -> members.onRing(owners(status))));
         return new Forwarding(
                 mesh,
+                members,
                 known,
                 gossip,
                 loop,
@@ -104,6 +117,22 @@ final class ForwardingStage {
                     agent.features.instances().forEach(Feature.Instance::leave);
                     writer.delete();
                 });
+    }
+
+    private Members members(AdoptedState adopted) {
+        MeshOptions options = agent.config.mesh();
+        StateFile file =
+                new StateFile(AgentFile.MEMBERS.path(agent.config.identity().dbPrefix()));
+        Members members = new Members(options, file, adopted.saved(), agent.clock, agent.problems);
+        if (devices.store().filter(AllocationStore::followsWeaveNet).isPresent()) {
+            List<String> targets = adopted.savedTargets().orElse(List.of());
+            members.inherit(WeaveNetNeighbours.find(agent.kernel, options.port(), targets));
+        }
+        return members;
+    }
+
+    private static Set<PeerName> owners(AllocatorStatus status) {
+        return status.entries().stream().map(AllocatorStatus.Entry::peer).collect(Collectors.toSet());
     }
 
     private KernelProgrammer programmer(Optional<SleeveForwarder> sleeve, PeerPorts ports) throws IOException {

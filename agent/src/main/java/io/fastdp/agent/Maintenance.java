@@ -15,6 +15,7 @@ import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.loop.AgentLoop;
 import io.fastdp.controller.loop.BacklogLogger;
+import io.fastdp.controller.membership.Members;
 import io.fastdp.controller.neighbour.NeighbourRelay;
 import io.fastdp.controller.overlay.HeldPeerRedialler;
 import io.fastdp.controller.secondary.HostIsolation;
@@ -107,6 +108,7 @@ final class Maintenance {
                 HeldPeerRedialler.INTERVAL,
                 "held peers",
                 new HeldPeerRedialler(loop::state, agent.clock, mesh::networkChanged)::run);
+        programmer.every(Members.EXPIRY_INTERVAL, "members' addresses", forwarding.members()::expire);
         programmer.every(PRUNE_INTERVAL, "stale announcements", () -> {
             RoutingTable now = loop.state().routingTable();
             forwarding.gossip().prune(peer -> now.peer(peer).isEmpty());

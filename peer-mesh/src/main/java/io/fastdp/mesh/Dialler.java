@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,7 +72,11 @@ final class Dialler implements ConnectionManager.DialOutcomes {
 
     /** The parts of the mesh that this class uses; {@code changed} runs when the status changes. */
     record Dependencies(
-            TopologyManager peers, Supplier<ConnectionManager> links, Runnable changed, Consumer<MeshEvent> events) {}
+            TopologyManager peers,
+            Supplier<ConnectionManager> links,
+            Supplier<Admission> admission,
+            Runnable changed,
+            Consumer<MeshEvent> events) {}
 
     Dialler(MeshConfig config, MeshTransport transport, MeshEnvironment environment, Dependencies dependencies) {
         this.local = new InetSocketAddress(config.host().orElseGet(Dialler::anyAddress), 0);
@@ -86,6 +91,7 @@ final class Dialler implements ConnectionManager.DialOutcomes {
                         config.identity().name(), config.port(), config.discovery(), config.connectionLimit()),
                 environment.random());
         maker.routesBy(address -> routes.computeIfAbsent(address, transport::hasRoute));
+        maker.admitsBy(address -> dependencies.admission().get().admits(address));
     }
 
     static InetAddress anyAddress() {
@@ -148,7 +154,7 @@ final class Dialler implements ConnectionManager.DialOutcomes {
                             maker.tryNext(before, found, scheduler.uptime());
                             evaluateSoon();
                         } else {
-                            connect(List.of(new DirectPeer(before.given(), found.get(0), before.port())), false);
+                            connect(List.of(new DirectPeer(before.given(), found.get(0), before.port(), found)), false);
                         }
                     }));
         }
@@ -252,12 +258,23 @@ final class Dialler implements ConnectionManager.DialOutcomes {
             routesSince = now;
         }
         List<ConnectionMaker.Live> live = dependencies.links().get().live();
-        maker.evaluate(now, dependencies.peers().topology().peers(), live, live.size())
-                .forEach(this::dial);
+        List<ConnectionMaker.Dial> dials =
+                maker.evaluate(now, dependencies.peers().topology().peers(), live, live.size());
+        dependencies.admission().get().onAddresses(maker.namedAddresses(), seenAddresses());
+        dials.forEach(this::dial);
         sleep(now);
         dependencies.changed().run();
         reportTargets(new MeshEvent.TargetsChanged(
                 directPeers(), maker.promising() + unknown.given().size()));
+    }
+
+    private Map<PeerName, Set<InetAddress>> seenAddresses() {
+        Map<PeerName, Set<InetAddress>> seen = maker.learntAddresses();
+        for (MeshLink link : dependencies.links().get().added()) {
+            InetAddress address = link.connection().remoteAddress().getAddress();
+            seen.put(link.remote().name(), link.isTunnelled() ? Set.of() : Set.of(address));
+        }
+        return seen;
     }
 
     private void reportTargets(MeshEvent.TargetsChanged targets) {
@@ -349,6 +366,9 @@ final class Dialler implements ConnectionManager.DialOutcomes {
 
     @Override
     public void failed(InetSocketAddress address, ConnectionFailure failure, String text) {
+        if (failure == ConnectionFailure.NOT_ADMITTED) {
+            dependencies.admission().get().onRefusedByPeer();
+        }
         lookUpAgain(address);
         maker.failed(address, scheduler.uptime(), text);
         maker.classify(address, failure);

@@ -103,7 +103,7 @@ final class DirectPeerResolver {
         }
         return resolver.resolveAll(host)
                 .handle((all, error) -> error == null
-                        ? new Resolved(List.of(new DirectPeer(given, all.get(0), port)), List.of(), Map.of())
+                        ? new Resolved(List.of(new DirectPeer(given, all.get(0), port, all)), List.of(), Map.of())
                         : new Resolved(List.of(), List.of(), Map.of(given, reason(error))))
                 .toCompletableFuture();
     }

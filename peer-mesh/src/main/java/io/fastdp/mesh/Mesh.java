@@ -88,6 +88,11 @@ public final class Mesh implements AutoCloseable {
         loop.addListener(listener);
     }
 
+    /** Lets only the hosts connect that this object admits, instead of all; before {@link #start}. */
+    public void restrictTo(Admission admission) {
+        transport.scheduler().execute(() -> loop.restrictTo(admission));
+    }
+
     /** Runs tasks and timers on the mesh loop, where a {@link Gossiper} can use its state without locking. */
     public MeshScheduler scheduler() {
         return transport.scheduler();
@@ -206,6 +211,11 @@ public final class Mesh implements AutoCloseable {
     /** The password of the connection to each neighbour, as a live view. */
     public Map<PeerName, Password> passwordsInUse() {
         return loop.passwordsInUse();
+    }
+
+    /** The address from which this peer would dial a host; empty without a route. */
+    public Optional<InetAddress> sourceFor(InetAddress destination) {
+        return config.host().filter(host -> !host.isAnyLocalAddress()).or(() -> transport.sourceFor(destination));
     }
 
     /** What is known about a NAT router in front of this peer. */

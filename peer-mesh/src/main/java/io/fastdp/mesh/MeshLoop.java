@@ -52,6 +52,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
     /** Empty if this peer is not to compare states: it then relays the channel unread. */
     private final Optional<GossipChannel> changesChannel;
 
+    private Admission admission = Admission.OPEN;
     private boolean stopped;
 
     MeshLoop(
@@ -75,7 +76,10 @@ final class MeshLoop implements MeshTransport.Acceptor {
         this.channels = new GossipRouter(
                 self, scheduler, environment.random(), new GossipRouter.Dependencies(peers, this::linkTo));
         this.dialler = new Dialler(
-                config, transport, environment, new Dialler.Dependencies(peers, this::links, posting::request, events));
+                config,
+                transport,
+                environment,
+                new Dialler.Dependencies(peers, this::links, () -> admission, posting::request, events));
         this.links = new ConnectionManager(
                 config,
                 scheduler,
@@ -210,6 +214,10 @@ final class MeshLoop implements MeshTransport.Acceptor {
         }
     }
 
+    void restrictTo(Admission next) {
+        admission = next;
+    }
+
     void useTunnels(Subnet range) {
         links.useTunnels(range);
     }
@@ -261,6 +269,15 @@ final class MeshLoop implements MeshTransport.Acceptor {
 
     private void postStatus() {
         board.post(links.added(), dialler);
+    }
+
+    @Override
+    public boolean admits(InetAddress source) {
+        boolean isAdmitted = admission.admits(source);
+        if (!isAdmitted) {
+            admission.onRefused(source);
+        }
+        return isAdmitted;
     }
 
     @Override

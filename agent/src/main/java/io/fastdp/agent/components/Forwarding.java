@@ -5,6 +5,7 @@ import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.loop.AgentLoop;
+import io.fastdp.controller.membership.Members;
 import io.fastdp.controller.membership.PathRevoker;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.controller.state.KnownPeers;
@@ -21,6 +22,7 @@ import java.util.Optional;
  */
 public record Forwarding(
         Mesh mesh,
+        Members members,
         KnownPeers known,
         EndpointGossip gossip,
         AgentLoop loop,

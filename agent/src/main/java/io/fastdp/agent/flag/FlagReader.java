@@ -1,5 +1,7 @@
 package io.fastdp.agent.flag;
 
+import com.google.common.base.Splitter;
+import com.google.common.net.InetAddresses;
 import io.fastdp.ipam.AllocatorConfig;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
@@ -55,15 +57,27 @@ public interface FlagReader {
     }
 
     default List<IpPrefix> trustedSubnets() throws FlagException {
+        return prefixes("Unable to parse trusted subnets: ", items(LaunchFlag.TRUSTED_SUBNETS));
+    }
+
+    /** A list of IPv4 and IPv6 networks. An address without a prefix length stands for that one host. */
+    default List<IpPrefix> prefixes(LaunchFlag flag) throws FlagException {
+        List<String> networks = items(flag).stream()
+                .map(text -> InetAddresses.isInetAddress(text) ? text + (text.contains(":") ? "/128" : "/32") : text)
+                .toList();
+        return prefixes("Unable to parse " + flag.dashed() + ": ", networks);
+    }
+
+    private List<String> items(LaunchFlag flag) {
+        return Splitter.on(',').trimResults().omitEmptyStrings().splitToList(text(flag));
+    }
+
+    private static List<IpPrefix> prefixes(String fault, List<String> networks) throws FlagException {
         List<IpPrefix> subnets = new ArrayList<>();
-        for (String text : text(LaunchFlag.TRUSTED_SUBNETS).split(",", -1)) {
-            if (!text.isBlank()) {
-                String fault = "Unable to parse trusted subnets: ";
-                IpPrefix subnet = text.contains(":")
-                        ? ipv6(fault, text.strip())
-                        : cidr(fault, text.strip()).prefix();
-                subnets.add(subnet.subnet());
-            }
+        for (String text : networks) {
+            IpPrefix subnet =
+                    text.contains(":") ? ipv6(fault, text) : cidr(fault, text).prefix();
+            subnets.add(subnet.subnet());
         }
         return subnets;
     }

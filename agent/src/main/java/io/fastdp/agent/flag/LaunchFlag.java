@@ -31,6 +31,9 @@ public enum LaunchFlag {
     CONN_LIMIT(Group.CONNECTIONS, Kind.NUMBER, "NUMBER", "0", """
             The maximum number of connections to other nodes; 0 means no limit. The agent exceeds the limit for a node
             that would otherwise be unreachable."""),
+    ADMIT(Group.CONNECTIONS, Kind.TEXT, "CIDR,...", "", """
+            Networks or addresses from which any host may join without a password. Otherwise, an agent without a
+            password admits only known members, the peers that you name, and the Nodes of Kubernetes."""),
     NO_DISCOVERY(Group.CONNECTIONS, "Do not connect to nodes that this agent only learns about from other nodes."),
     NAT_TRAVERSAL(Group.CONNECTIONS, """
             Connect through WireGuard to nodes that would be relayed, or reached over sleeve because ESP does not pass.
@@ -47,8 +50,8 @@ public enum LaunchFlag {
 
     PASSWORD_FILE(Group.ENCRYPTION, Kind.TEXT, "FILE", "", """
             Encrypt the traffic between nodes with the password in the first line of this file. All nodes need the same
-            password; `fastdp new-password` prints a strong one. Without a password, any host that reaches this node
-            can join the network."""),
+            password; `fastdp new-password` prints a strong one. Without a password, hosts are admitted by their
+            addresses."""),
     NEXT_PASSWORD_FILE(Group.ENCRYPTION, Kind.TEXT, "FILE", "", """
             While this file exists, accept its password too, and move the connections to it. The default is the name of
             the password file followed by `.next`. The agent rereads both files every second."""),
@@ -125,6 +128,9 @@ public enum LaunchFlag {
             Where the agent puts its firewall rules. The values `legacy` and `nft` choose a variant of iptables,
             `nftables` is a table of fastdp's own, and `off` installs no rules. With `auto`, the agent uses what the
             host already uses."""),
+    ADMIT_ROUTED(Group.FIREWALL, Kind.TEXT, "CIDR,...", "", """
+            Networks or addresses of outside hosts that may open connections to containers by routing through this
+            node, such as an API server that calls webhooks."""),
     NO_MASQ_LOCAL(Group.FIREWALL, """
             Do not masquerade traffic to containers of this node, so that they see the addresses of their clients. The
             rules for this stay in place while the agent restarts."""),

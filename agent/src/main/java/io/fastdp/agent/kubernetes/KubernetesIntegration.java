@@ -15,7 +15,6 @@ import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.kubernetes.PeerListReconciler;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -370,16 +369,14 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             boolean isRestart = ours.getAndSet(adapter) != null;
             ClusterWatch watch = Objects.requireNonNullElseGet(watched.getAndSet(null), () -> new ClusterWatch(api));
             services.watch(watch);
-            Runnable reconcilerTask = new PeerListReconciler(
-                    api, watch, self, adapter, timing, ownAddresses, isRestart ? Optional.empty() : targets);
             Runnable exposeTask = new BridgeAddressTask(
                     agent, adapter, exposed, onNetwork, Optional.of(api), self.nodeName(), timing);
-            Thread reconciler = Threads.start("fastdp-kubernetes", reconcilerTask);
+            Closeable nodes = new NodeFollower(api, timing, ownAddresses, self)
+                    .start(adapter, watch, isRestart ? Optional.empty() : targets);
             Thread expose = Threads.start("fastdp-expose", exposeTask);
             return () -> {
-                reconciler.interrupt();
                 expose.interrupt();
-                watch.close();
+                nodes.close();
             };
         }
 

@@ -3,12 +3,15 @@ package io.fastdp.agent.kubernetes;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.text.Abridged;
+import io.fastdp.controller.membership.Members;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.kubernetes.LocalAgent;
+import io.fastdp.kubernetes.NodeAdmission;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * that the agent connects to, and reclaims the addresses of deleted nodes. Thread-safe; calls block until the agent
  * responds.
  */
-final class LocalAgentAdapter implements LocalAgent {
+final class LocalAgentAdapter implements LocalAgent, NodeAdmission.Agent {
     private static final Logger LOG = LoggerFactory.getLogger(LocalAgentAdapter.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** The most node names in one line. */
@@ -121,15 +125,44 @@ final class LocalAgentAdapter implements LocalAgent {
     public synchronized void replaceTargets(List<String> addresses) {
         Optional<List<String>> before = targets;
         targets = Optional.of(addresses);
-        List<String> added = without(addresses, before.orElse(List.of()));
-        agent.connect(added, before.isEmpty()).whenComplete((errors, failure) -> {
+        connect(without(addresses, before.orElse(List.of())), before.isEmpty());
+        before.ifPresent(all -> agent.forget(without(all, addresses)));
+    }
+
+    @Override
+    public synchronized void addTargets(List<String> addresses) {
+        List<String> added = without(addresses, agent.status().router().targets());
+        targets = targets.map(all -> Stream.concat(all.stream(), added.stream()).toList());
+        connect(added, false);
+    }
+
+    private void connect(List<String> added, boolean replace) {
+        agent.connect(added, replace).whenComplete((errors, failure) -> {
             if (failure == null) {
                 errors.forEach(line -> LOG.warn("{}", line));
             } else {
                 LOG.warn("Cannot connect to the nodes {}: {}", added, failure.getMessage());
             }
         });
-        before.ifPresent(all -> agent.forget(without(all, addresses)));
+    }
+
+    @Override
+    public boolean admitsByAddress() {
+        return agent.members().filter(Members::isByAddress).isPresent();
+    }
+
+    @Override
+    public void setNodeAddresses(Set<InetAddress> addresses) {
+        agent.members().ifPresent(members -> members.setNodeAddresses(addresses));
+    }
+
+    @Override
+    public Optional<InetAddress> sourceFor(InetAddress destination) {
+        return agent.sourceFor(destination);
+    }
+
+    void addRefusalListener(Runnable listener) {
+        agent.members().ifPresent(members -> members.addRefusalListener(listener));
     }
 
     private static List<String> without(List<String> all, List<String> others) {

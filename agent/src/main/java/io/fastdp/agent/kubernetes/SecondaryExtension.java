@@ -2,12 +2,10 @@ package io.fastdp.agent.kubernetes;
 
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.status.AgentControl;
-import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorStatus;
-import io.fastdp.kubernetes.PeerListReconciler;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.peers.ListedPeer;
@@ -58,15 +56,8 @@ final class SecondaryExtension implements AgentExtension {
         agent.addresses().ifPresent(allocator -> {
             var unused = allocator.ask(AllocatorEvent.Prime::new);
         });
-        ClusterWatch watch = new ClusterWatch(api);
-        Thread reconciler = Threads.start(
-                "fastdp-kubernetes",
-                new PeerListReconciler(
-                        api, watch, self, adapter, timing, ownAddresses, isRestart ? Optional.empty() : targets));
-        return () -> {
-            reconciler.interrupt();
-            watch.close();
-        };
+        return new NodeFollower(api, timing, ownAddresses, self)
+                .start(adapter, new ClusterWatch(api), isRestart ? Optional.empty() : targets);
     }
 
     @Override

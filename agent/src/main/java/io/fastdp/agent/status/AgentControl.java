@@ -2,6 +2,7 @@ package io.fastdp.agent.status;
 
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.membership.Members;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.fixed.reserved.Reservations;
@@ -68,6 +69,16 @@ public interface AgentControl {
 
     /** Drops targets; existing connections stay until they break. */
     void forget(List<String> peers);
+
+    /** The known members; empty while the agent is starting. */
+    default Optional<Members> members() {
+        return Optional.empty();
+    }
+
+    /** The address from which the agent would dial a host; empty without a route, and while the agent is starting. */
+    default Optional<InetAddress> sourceFor(InetAddress destination) {
+        return Optional.empty();
+    }
 
     /** Present, with the reason, if the agent is hung and must be restarted. Peers or the network never cause this. */
     Optional<String> hang();

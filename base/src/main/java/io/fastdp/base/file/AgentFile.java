@@ -31,6 +31,7 @@ public enum AgentFile {
     FLOWS("flows", Lifetime.UNTIL_RESET),
     BUNDLE("bundle.tar.gz", Lifetime.UNTIL_RESET),
     PASSWORD_USE("password-use", Lifetime.UNTIL_RESET),
+    MEMBERS("members", Lifetime.UNTIL_RESET),
     STATE("state.json", Lifetime.UNTIL_REJOIN),
     WEAVE_DATABASE("data.db", Lifetime.UNTIL_REJOIN),
     PEER_NAME("peer-name", Lifetime.PERMANENT),

@@ -21,6 +21,8 @@ public enum ProblemCode {
     NO_PEER_REACHABLE,
     /** Connections to peers have failed. */
     CONNECTION_FAILED,
+    /** A host without a known address has tried to connect to a mesh without a password. */
+    ADDRESS_NOT_ADMITTED,
     /** A configured peer address is invalid. */
     INVALID_TARGET,
     /** Kubernetes nodes report no address at which they can be dialled. */

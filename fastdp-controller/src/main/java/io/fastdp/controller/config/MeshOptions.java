@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param password shared secret, {@code --password} or {@code WEAVE_PASSWORD}; absent = no encryption
  * @param passwordSource the passwords as they change while the agent runs
  * @param trustedSubnets networks whose connections are not encrypted, {@code --trusted-subnets}
+ * @param admitted networks whose hosts may connect without a password, {@code --admit}
  * @param tunnelRange the addresses inside WireGuard tunnels, {@code --tunnel-range}; absent without {@code
  *     --nat-traversal}
  * @param rekeyAfter maximum age of a data path key, {@code --rekey-after}
@@ -27,14 +28,16 @@ public record MeshOptions(
         Optional<Secret> password,
         Optional<PasswordSource> passwordSource,
         List<IpPrefix> trustedSubnets,
+        List<IpPrefix> admitted,
         Optional<IpPrefix> tunnelRange,
         Duration rekeyAfter,
         int minProtocolVersion,
         Targets targets) {
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public MeshOptions {
         trustedSubnets = List.copyOf(trustedSubnets);
+        admitted = List.copyOf(admitted);
     }
 
     /** Whether frames for a host must be encrypted. */
@@ -49,6 +52,7 @@ public record MeshOptions(
                 password,
                 passwordSource,
                 trustedSubnets,
+                admitted,
                 tunnelRange,
                 rekeyAfter,
                 minProtocolVersion,
@@ -62,6 +66,7 @@ public record MeshOptions(
                 password,
                 Optional.of(source),
                 trustedSubnets,
+                admitted,
                 tunnelRange,
                 rekeyAfter,
                 minProtocolVersion,

@@ -1,4 +1,4 @@
-/** Changes of the password, and shutting out hosts that no longer belong to the network (ADR 65). */
+/** Who belongs to the network: admission by address (ADR 77), changes of the password, and shutting out former members (ADR 65). */
 @NullMarked
 package io.fastdp.controller.membership;
 

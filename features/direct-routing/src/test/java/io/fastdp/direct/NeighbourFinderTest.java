@@ -41,6 +41,7 @@ class NeighbourFinderTest {
                         password ? Optional.of(Secret.of("secret")) : Optional.empty(),
                         Optional.empty(),
                         Arrays.stream(trusted).map(IpPrefix::parse).toList(),
+                        List.of(),
                         Optional.empty(),
                         Duration.ofHours(1),
                         2,

@@ -52,6 +52,7 @@ public final class AllocationStore implements AllocatorService.Store {
     private final long longestJournal;
     private final FlushRule flush = new FlushRule();
     private final Loaded loaded;
+    private final boolean followsWeaveNet;
     private Optional<AdvisoryLock> lock;
     private JournalWriter writer;
     private JournalWriter.@Nullable Output out;
@@ -71,6 +72,7 @@ public final class AllocationStore implements AllocatorService.Store {
         this.loaded = withWeaveNetData(recovery);
         this.targets = loaded.content().targets();
         this.weaveNetTransaction = loaded.content().weaveNetTransaction();
+        this.followsWeaveNet = !weaveNetTransaction.equals(recovery.content().weaveNetTransaction());
         begin(recovery);
     }
 
@@ -177,11 +179,10 @@ public final class AllocationStore implements AllocatorService.Store {
     }
 
     private void begin(RecoveredState recovery) {
-        boolean imported = !weaveNetTransaction.equals(recovery.content().weaveNetTransaction());
         try {
             if (recovery.damage().isPresent()) {
                 repair(recovery);
-            } else if (imported && lock.isPresent()) {
+            } else if (followsWeaveNet && lock.isPresent()) {
                 rewrite(Predecessor.BEHIND, loaded.content());
             } else if (recovery.generation() > 0 && lock.isPresent()) {
                 resumeAppending(JournalWriter.Output.open(files.path()), recovery.snapshotEnd());
@@ -213,6 +214,11 @@ public final class AllocationStore implements AllocatorService.Store {
      */
     public Loaded loaded() {
         return loaded;
+    }
+
+    /** Whether {@link #loaded} was imported from Weave Net, whose router has run since the last agent. */
+    public boolean followsWeaveNet() {
+        return followsWeaveNet;
     }
 
     /**

@@ -49,6 +49,10 @@ final class ConnectErrors {
         if (text.equals("connection refused")) {
             return ConnectionFailure.DIAL_REFUSED;
         }
+        // The reset can arrive before the dialling thread has noticed that the connect succeeded.
+        if (text.equals("connection reset by peer")) {
+            return ConnectionFailure.NOT_ADMITTED;
+        }
         return isTimeout(text) ? ConnectionFailure.DIAL_TIMEOUT : ConnectionFailure.DIAL_ERROR;
     }
 

@@ -45,6 +45,7 @@ public final class ConnectionMaker {
     private Map<InetSocketAddress, Hint> hints = Map.of();
     private int port;
     private Predicate<InetAddress> hasRoute = address -> true;
+    private Predicate<InetAddress> isAdmitted = address -> true;
 
     public ConnectionMaker(Settings settings, RandomGenerator random) {
         this.settings = settings;
@@ -103,6 +104,11 @@ public final class ConnectionMaker {
         hasRoute = routeLookup;
     }
 
+    /** Sets which hints may be dialled. A hint is a peer's own claim, unlike an address that was learnt from a third peer. */
+    public void admitsBy(Predicate<InetAddress> admission) {
+        isAdmitted = admission;
+    }
+
     /** Adds direct peers, and resets the retry times of their targets. */
     public void connect(Collection<DirectPeer> peers, boolean replace) {
         if (replace) {
@@ -133,7 +139,7 @@ public final class ConnectionMaker {
                         .thenComparing(InetAddress::getAddress, Arrays::compareUnsigned))
                 .toList();
         int turn = (turns.indexOf(failed.address()) + 1) % turns.size();
-        DirectPeer next = new DirectPeer(failed.given(), turns.get(turn), failed.port());
+        DirectPeer next = new DirectPeer(failed.given(), turns.get(turn), failed.port(), turns);
         direct.put(next.given(), next);
         targets.computeIfAbsent(next.socketAddress(port), address -> target.elsewhere(turn == 0 ? target.due() : now));
     }
@@ -163,6 +169,18 @@ public final class ConnectionMaker {
     /** The direct peers as given. */
     public List<String> directPeers() {
         return List.copyOf(direct.keySet());
+    }
+
+    /** All addresses of the direct peers. */
+    public Set<InetAddress> namedAddresses() {
+        Set<InetAddress> all = new HashSet<>();
+        direct.values().forEach(peer -> all.addAll(peer.addresses()));
+        return all;
+    }
+
+    /** The addresses at which third peers see each unconnected peer, as of the last evaluation, in a new map. */
+    public Map<PeerName, Set<InetAddress>> learntAddresses() {
+        return learnt.byPeer();
     }
 
     /** The direct peers that are dialled at an address, as they were resolved last. */
@@ -320,7 +338,10 @@ public final class ConnectionMaker {
             boolean isConnected = hint.peer()
                     .map(snapshot.peers()::contains)
                     .orElseGet(() -> snapshot.inbound().contains(address.getAddress()));
-            if (!isConnected && !snapshot.addresses().contains(address) && valid.putIfAbsent(address, false) == null) {
+            if (!isConnected
+                    && !snapshot.addresses().contains(address)
+                    && isAdmitted.test(address.getAddress())
+                    && valid.putIfAbsent(address, false) == null) {
                 hinted.add(address);
             }
         }

@@ -59,14 +59,15 @@ final class LearntAddresses {
                     replace(old == null ? PeerDescription.placeholder(peer.name()) : old, peer, stillUnconnected);
                 }
                 if (!lost.isEmpty()) {
-                    count(peer.connectionsTo(lost::contains), 1);
+                    count(peer.name(), peer.connectionsTo(lost::contains), 1);
                 }
             }
         }
         if (descriptions.size() > others) {
             Set<PeerName> gone = new HashSet<>(descriptions.keySet());
             known.forEach(peer -> gone.remove(peer.name()));
-            gone.forEach(name -> count(requireNonNull(descriptions.remove(name)).connectionsTo(stillUnconnected), -1));
+            gone.forEach(name ->
+                    count(name, requireNonNull(descriptions.remove(name)).connectionsTo(stillUnconnected), -1));
         }
         connected = connectedNow;
         if (parsedHosts.size() > 2 * byPeer.size()) {
@@ -75,14 +76,20 @@ final class LearntAddresses {
     }
 
     private void replace(PeerDescription old, PeerDescription next, Predicate<PeerName> wanted) {
-        next.forEachChangeSince(old, wanted, removed -> count(List.of(removed), -1), added -> count(List.of(added), 1));
+        next.forEachChangeSince(
+                old,
+                wanted,
+                removed -> count(next.name(), List.of(removed), -1),
+                added -> count(next.name(), List.of(added), 1));
     }
 
-    private void count(List<ConnectionSummary> connections, int change) {
+    private void count(PeerName witness, List<ConnectionSummary> connections, int change) {
         for (ConnectionSummary described : connections) {
             ConnectionSummary connection = described.plain();
             InetSocketAddress address = Addresses.parse(connection.address(), parsedHosts);
-            if (address == null || connection.remote().equals(self)) {
+            if (address == null
+                    || connection.remote().equals(self)
+                    || connection.remote().equals(witness)) {
                 continue;
             }
             Sighting sighting = new Sighting(
@@ -99,6 +106,16 @@ final class LearntAddresses {
                 byPeer.remove(connection.remote());
             }
         }
+    }
+
+    Map<PeerName, Set<InetAddress>> byPeer() {
+        Map<PeerName, Set<InetAddress>> hosts = new HashMap<>();
+        byPeer.forEach((peer, sightings) -> hosts.put(
+                peer,
+                sightings.keySet().stream()
+                        .map(sighting -> sighting.address().getAddress())
+                        .collect(Collectors.toSet())));
+        return hosts;
     }
 
     /**

@@ -32,6 +32,11 @@ public interface MeshTransport extends AutoCloseable {
 
     /** Called on the loop. */
     interface Acceptor {
+        /** Asked once for each connection. If the answer is false, the transport resets it and reports nothing more. */
+        default boolean admits(InetAddress source) {
+            return true;
+        }
+
         void onAccepted(ByteStream stream);
 
         /** No further connection will be accepted. */

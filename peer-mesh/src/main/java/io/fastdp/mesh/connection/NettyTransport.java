@@ -45,6 +45,11 @@ public final class NettyTransport implements MeshTransport {
     private static final int ACCEPT_BURST = 20;
 
     private static final Duration ACCEPT_REFILL = Duration.ofMillis(50);
+
+    /** Bounds the CPU time that a flood of refused connections takes. */
+    private static final int REFUSAL_BURST = 100;
+
+    private static final Duration REFUSAL_REFILL = Duration.ofMillis(1);
     /** How long a busy loop gets to release the port, which the caller may want to bind again at once. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -207,12 +212,16 @@ public final class NettyTransport implements MeshTransport {
 
     /**
      * Asks for one connection at a time, when there is a permit for it. Without one, it waits for a whole burst. Many
-     * peers then join in groups, and routes and plans are computed once for each group.
+     * peers then join in groups, and routes and plans are computed once for each group. A refused connection uses
+     * up no permit, so that strangers do not delay members.
      */
     private static final class AcceptGate extends ChannelInboundHandlerAdapter {
         private final Acceptor acceptor;
         private final RateLimit limiter =
                 new RateLimit(ACCEPT_BURST, ACCEPT_REFILL, Duration.ofNanos(System.nanoTime()));
+        private final RateLimit refusals =
+                new RateLimit(REFUSAL_BURST, REFUSAL_REFILL, Duration.ofNanos(System.nanoTime()));
+        private boolean hasRefused;
 
         AcceptGate(Acceptor acceptor) {
             this.acceptor = acceptor;
@@ -225,16 +234,34 @@ public final class NettyTransport implements MeshTransport {
         }
 
         @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            SocketChannel channel = (SocketChannel) accepted;
+            hasRefused = !acceptor.admits(channel.remoteAddress().getAddress());
+            if (hasRefused) {
+                try {
+                    channel.config().setSoLinger(0);
+                } finally {
+                    channel.unsafe().closeForcibly();
+                }
+            } else {
+                context.fireChannelRead(channel);
+            }
+        }
+
+        @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             acceptNext(context);
             context.fireChannelReadComplete();
         }
 
         private void acceptNext(ChannelHandlerContext context) {
-            if (limiter.acquire(Duration.ofNanos(System.nanoTime())).isZero()) {
+            RateLimit limit = hasRefused ? refusals : limiter;
+            if (limit.acquire(Duration.ofNanos(System.nanoTime())).isZero()) {
                 context.read();
             } else {
-                Duration wait = ACCEPT_REFILL.multipliedBy(ACCEPT_BURST);
+                Duration wait = hasRefused
+                        ? REFUSAL_REFILL.multipliedBy(REFUSAL_BURST)
+                        : ACCEPT_REFILL.multipliedBy(ACCEPT_BURST);
                 context.executor().schedule(() -> acceptNext(context), wait.toNanos(), TimeUnit.NANOSECONDS);
             }
         }

@@ -282,6 +282,8 @@ public final class PeerConnection implements ByteStream.Listener {
                     framer == null && introduction.headerReceived() && how.reason() == CloseReason.REMOTE_CLOSED;
             if (refused) {
                 failure = ConnectionFailure.PASSWORD;
+            } else if (outbound && !introduction.headerReceived() && how.reason() == CloseReason.REMOTE_CLOSED) {
+                failure = ConnectionFailure.NOT_ADMITTED;
             } else if (ConnectErrors.isTimeout(how.text())) {
                 failure = ConnectionFailure.TIMEOUT;
             }

@@ -30,7 +30,9 @@ public enum ConnectionFailure {
     /** The remote allocates addresses from another range. */
     IPAM_RANGE,
     /** Any other reason. */
-    OTHER;
+    OTHER,
+    /** The remote reset the connection before its first byte, as it does if it does not admit this host's address. */
+    NOT_ADMITTED;
 
     /** Whether the attempt failed before TCP was connected. */
     public boolean isDialFailure() {

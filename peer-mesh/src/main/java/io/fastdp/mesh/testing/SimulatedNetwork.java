@@ -223,7 +223,13 @@ public final class SimulatedNetwork {
             far.joinedWith(near);
             Acceptor accepting = listening.acceptor;
             if (accepting != null) {
-                scheduler.execute(() -> accepting.onAccepted(far));
+                scheduler.execute(() -> {
+                    if (accepting.admits(address)) {
+                        accepting.onAccepted(far);
+                    } else {
+                        far.reset();
+                    }
+                });
             }
             listener.onConnected(near);
         }

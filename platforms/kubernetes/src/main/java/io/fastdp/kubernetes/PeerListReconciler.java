@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ public final class PeerListReconciler implements Runnable {
     private final ClusterWatch watch;
     private final ListedPeer self;
     private final LocalAgent agent;
+    private final Consumer<NodeList> onNodes;
     private final Timing timing;
     private final ApiBackoff backoff;
     private final OrphanedPeers orphans;
@@ -77,6 +79,7 @@ public final class PeerListReconciler implements Runnable {
      * @param initialTargets the node addresses with which the agent was started, as listed by the API server; empty if the
      *     server was not queried, in which case this peer may have been removed from the list and its targets may be
      *     outdated
+     * @param onNodes gets all nodes after each change of their addresses, on the watch thread
      */
     public PeerListReconciler(
             ApiServerClient api,
@@ -85,7 +88,9 @@ public final class PeerListReconciler implements Runnable {
             LocalAgent agent,
             Timing timing,
             Supplier<Set<String>> ownAddresses,
-            Optional<List<String>> initialTargets) {
+            Optional<List<String>> initialTargets,
+            Consumer<NodeList> onNodes) {
+        this.onNodes = onNodes;
         this.api = api;
         this.watch = watch;
         this.self = self;
@@ -380,9 +385,10 @@ public final class PeerListReconciler implements Runnable {
 
         @Override
         public void listed() {
+            boolean isFirst = !isListed;
+            isListed = true;
             updateTargets();
-            if (!isListed) {
-                isListed = true;
+            if (isFirst) {
                 triggers.add(Duration.ZERO);
             }
         }
@@ -392,11 +398,14 @@ public final class PeerListReconciler implements Runnable {
          * not.
          */
         private void updateTargets() {
-            NodeList.Others others = new NodeList(List.copyOf(present.values()))
-                    .others(
-                            new NodeList.LocalNode(self.nodeName(), ownAddresses.get()),
-                            node -> members.map(list -> list.hasNode(node)).orElse(true),
-                            timing.instant());
+            NodeList all = new NodeList(List.copyOf(present.values()));
+            if (isListed) {
+                onNodes.accept(all);
+            }
+            NodeList.Others others = all.others(
+                    new NodeList.LocalNode(self.nodeName(), ownAddresses.get()),
+                    node -> members.map(list -> list.hasNode(node)).orElse(true),
+                    timing.instant());
             if (!targets.map(others.targets()::containsAll).orElse(false)) {
                 agent.replaceTargets(others.targets());
             }

@@ -514,7 +514,7 @@ class PeerListReconcilerTest {
         ApiServerClient api = new ApiServerClient(new ApiServerConfig(server.uri(), secrets), patience);
         ClusterWatch watch = new ClusterWatch(api, ClusterWatch.Limits.DEFAULT, timer);
         Thread thread = new Thread(
-                new PeerListReconciler(api, watch, peer, its, timing, () -> Set.of("192.0.2.11"), dialled),
+                new PeerListReconciler(api, watch, peer, its, timing, () -> Set.of("192.0.2.11"), dialled, nodes -> {}),
                 "care of " + peer.nodeName());
         threads.add(thread);
         thread.start();

@@ -74,6 +74,13 @@ public final class Node {
         return Lab.run(name(), command);
     }
 
+    /** Whether the mesh at this address greets a connection from this node's root, which it does only for admitted hosts. */
+    public boolean isGreetedAt(String address) {
+        return run("timeout", "10", "bash", "-c", "exec 5<>/dev/tcp/" + address + "/6783 && head -c 5 <&5")
+                .output()
+                .startsWith("weave");
+    }
+
     public RunningCommand start(String label, String... command) {
         return lab.start(name(), label, List.of(command));
     }

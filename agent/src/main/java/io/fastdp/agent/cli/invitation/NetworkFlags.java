@@ -34,6 +34,7 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
 
     /** A host takes these over unless it is given other values. */
     private static final Set<LaunchFlag> INHERITED = Sets.immutableEnumSet(
+            LaunchFlag.ADMIT,
             LaunchFlag.NO_DISCOVERY,
             LaunchFlag.NAT_TRAVERSAL,
             LaunchFlag.MIN_PROTOCOL_VERSION,

@@ -206,6 +206,7 @@ public final class LaunchConfigReader {
                         .map(Secret::of),
                 Optional.empty(),
                 values.trustedSubnets(),
+                values.prefixes(LaunchFlag.ADMIT),
                 features.get(NatFeature.Settings.class).tunnelRange(),
                 rekeyAfter(),
                 minProtocol,

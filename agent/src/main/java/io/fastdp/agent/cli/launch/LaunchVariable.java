@@ -45,6 +45,8 @@ public record LaunchVariable(String name, LaunchFlag flag) {
                 new LaunchVariable("WEAVE_HTTP_ADDR", LaunchFlag.HTTP_ADDR),
                 new LaunchVariable("WEAVE_STATUS_ADDR", LaunchFlag.STATUS_ADDR),
                 new LaunchVariable("WEAVE_METRICS_ADDR", LaunchFlag.METRICS_ADDR),
+                of(LaunchFlag.ADMIT),
+                of(LaunchFlag.ADMIT_ROUTED),
                 of(LaunchFlag.HTTP_ALLOWED_HOSTS),
                 of(LaunchFlag.RESTRICT_API),
                 of(LaunchFlag.IPALLOC_RANGE6),

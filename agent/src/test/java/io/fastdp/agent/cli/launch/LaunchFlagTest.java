@@ -13,6 +13,8 @@ class LaunchFlagTest {
     /** Name, kind and default of every flag: scripts and manifests depend on each of them. */
     private static final String PINNED = """
             H LIST ""
+            admit TEXT ""
+            admit-routed TEXT ""
             advertise-address TEXT ""
             allow-mcast SWITCH "true"
             awsvpc SWITCH "false"
@@ -135,6 +137,8 @@ class LaunchFlagTest {
                         "WEAVE_HTTP_ADDR http-addr",
                         "WEAVE_STATUS_ADDR status-addr",
                         "WEAVE_METRICS_ADDR metrics-addr",
+                        "ADMIT admit",
+                        "ADMIT_ROUTED admit-routed",
                         "HTTP_ALLOWED_HOSTS http-allowed-hosts",
                         "IPALLOC_RANGE6 ipalloc-range6",
                         "DIRECT_ROUTING direct-routing",

@@ -27,6 +27,7 @@ final class AgentCheck implements Check {
     /** Problems that other checks diagnose in more detail. */
     private static final Set<ProblemCode> DIAGNOSED_ELSEWHERE = Set.of(
             ProblemCode.CONNECTION_FAILED,
+            ProblemCode.ADDRESS_NOT_ADMITTED,
             ProblemCode.SLEEVE_FALLBACK,
             ProblemCode.IPAM_CONFLICT,
             ProblemCode.IPAM_OWNER_UNREACHABLE,

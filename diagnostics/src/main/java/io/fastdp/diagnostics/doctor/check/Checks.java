@@ -47,6 +47,7 @@ public final class Checks {
         FixedRangeAdvice.note(report).ifPresent(notes::add);
         CacheAdvice.note(report, wouldCacheHelp(devices, pods, host)).ifPresent(notes::add);
         EspOffloadAdvice.note(report, EspOffloadAdvice::kernelLacks).ifPresent(notes::add);
+        notes.addAll(AdmissionAdvice.notes(report));
         notes.addAll(SecurityAdvice.notes(report, pods));
         return notes;
     }

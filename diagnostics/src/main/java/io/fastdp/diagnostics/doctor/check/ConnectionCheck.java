@@ -236,6 +236,13 @@ final class ConnectionCheck implements Check {
                         connection,
                         named + node + " refuses connections: no agent is running there, or a firewall rejects them",
                         "run `fastdp doctor` there");
+            case NOT_ADMITTED ->
+                critical(
+                        connection,
+                        named + node
+                                + " resets connections at once, probably because it does not admit this host's address",
+                        "run `fastdp status` there, which shows the `fastdp connect` command that admits this host;"
+                                + " a host behind NAT, or whose address changes, needs a password or --admit");
             case NAME_UNRESOLVED, DIAL_ERROR, CONNECTION_LIMIT, OTHER ->
                 critical(
                         connection,

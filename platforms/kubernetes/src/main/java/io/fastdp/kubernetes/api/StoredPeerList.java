@@ -1,5 +1,6 @@
 package io.fastdp.kubernetes.api;
 
+import com.google.common.base.Splitter;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The list of the cluster's agents ({@link PeerList}) together with the Kubernetes ConfigMap from which it was read. An
@@ -28,6 +30,9 @@ public record StoredPeerList(PeerList peerList, JsonField configMap) {
 
     /** It lacks the prefix, under which earlier releases and Weave Net expect only locks. */
     public static final String RANGE = "fastdp.io/ipalloc-range";
+
+    /** Lists {@code node=address} pairs, separated by commas. */
+    private static final String SOURCES = "fastdp.io/source-addresses";
 
     /** The value of the annotation {@link #PEERS}. */
     private record Listing(List<ListedPeer> peers) implements JsonRecord.Capitalized {}
@@ -65,9 +70,32 @@ public record StoredPeerList(PeerList peerList, JsonField configMap) {
     }
 
     public StoredPeerList withRange(String range) {
+        return withAnnotation(RANGE, range);
+    }
+
+    /** By node name, the addresses from which agents dial although their Node objects do not list them. */
+    public Map<String, List<String>> sourceAddresses() {
+        String text = ObjectMeta.of(configMap).annotations().getOrDefault(SOURCES, "");
+        return Splitter.on(',')
+                .splitToStream(text)
+                .map(Splitter.on('=').trimResults()::splitToList)
+                .filter(pair -> pair.size() == 2)
+                .collect(Collectors.groupingBy(
+                        pair -> pair.get(0), Collectors.mapping(pair -> pair.get(1), Collectors.toList())));
+    }
+
+    public StoredPeerList withSourceAddresses(Map<String, List<String>> byNode) {
+        return withAnnotation(
+                SOURCES,
+                byNode.entrySet().stream()
+                        .flatMap(node -> node.getValue().stream().map(address -> node.getKey() + "=" + address))
+                        .collect(Collectors.joining(",")));
+    }
+
+    private StoredPeerList withAnnotation(String name, String value) {
         Map<String, String> annotations =
                 new LinkedHashMap<>(ObjectMeta.of(configMap).annotations());
-        annotations.put(RANGE, range);
+        annotations.put(name, value);
         return new StoredPeerList(peerList, annotated(annotations));
     }
 

@@ -9,10 +9,12 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.NotInMain;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Agents in Kubernetes mode whose kubelets report duplicate or changing node addresses. */
@@ -82,6 +84,54 @@ class NodeAddressesIT {
                             .lines()
                             .anyMatch(line -> line.contains(moved(nodes.get(1))) && line.contains("established")));
             left.awaitPing(right, agents.get(0)::log);
+        }
+    }
+
+    /** The first node cannot dial the second, whose routes choose an address that its object does not list. */
+    @Test
+    @NotInMain("a password admits every address")
+    void nodeJoinsFromTheSourceAddressThatItHasRecorded() throws IOException {
+        try (Lab lab = Lab.open();
+                FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
+            Node first = lab.node(1);
+            Node second = lab.node(2);
+            Node stranger = lab.node(3);
+            api.putNode(first.name(), first.address());
+            Agent member = Agent.launchInPod(first, api.uri().toString());
+            member.awaitReady();
+            stranger.launch(List.of(first), "--ipalloc-init=observer");
+            awaitStatus(member, "`fastdp connect " + stranger.address() + "`");
+
+            api.putNode(second.name(), "192.0.2.2");
+            Agent joiner = Agent.launchInPod(second, api.uri().toString());
+
+            joiner.awaitEstablished("fastdp", 1);
+            assertThat(api.annotations())
+                    .containsEntry("fastdp.io/source-addresses", second.name() + "=" + second.address());
+            assertThat(member.connections()).doesNotContain(stranger.address());
+        }
+    }
+
+    @Test
+    @NotInMain("a password admits every address")
+    void agentAdmitsTheNodesThatItKnewLastWhileTheApiServerIsDown() throws IOException {
+        try (Lab lab = Lab.open();
+                FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
+            Node first = lab.node(1);
+            Node second = lab.node(2);
+            api.putNode(first.name(), first.address());
+            Agent member = Agent.launchInPod(first, api.uri().toString());
+            member.awaitReady();
+            assertThat(second.isGreetedAt(first.address())).isFalse();
+            api.putNode(second.name(), second.address());
+            Await.until("the admission", LIMIT, member::log, () -> second.isGreetedAt(first.address()));
+
+            api.failing(request -> Optional.of(FakeApiServer.Fault.status(503)));
+            member.stop();
+            Agent.launchInPod(first, api.uri().toString()).awaitReady();
+
+            assertThat(second.isGreetedAt(first.address())).isTrue();
+            assertThat(lab.node(3).isGreetedAt(first.address())).isFalse();
         }
     }
 
