@@ -91,7 +91,7 @@ public enum HookPriority {
     /** After the rules of other programs. */
     SECONDARY_LAST(AgentTable.SECONDARY, Layer.IP, 10_000, PREROUTING, FORWARD),
     /** After all rules that translate or reroute a packet in these hooks. */
-    CLEARTEXT(AgentTable.IPSEC, Layer.IP, Integer.MAX_VALUE, FORWARD, OUTPUT);
+    CLEARTEXT(AgentTable.IPSEC, Layer.IP, Integer.MAX_VALUE, INPUT, FORWARD, OUTPUT);
 
     /** The temporary tables of {@code fastdp drops} precede all usual chains in every layer, including reassembly. */
     public static final int SAMPLING = -1000;
