@@ -186,6 +186,9 @@ spec:
           env:
             - name: INIT_CONTAINER
               value: "true"
+            # A running cluster keeps its pod range, and a new one takes kubeadm's.
+            - name: IPALLOC_RANGE
+              value: auto
             - name: HOSTNAME
               valueFrom:
                 fieldRef:

@@ -1,7 +1,7 @@
 # What the value `preset` stands for. The overlays in overlays/ render the same objects.
 #
-# range is the distribution's default pod range. Its kube-proxy masquerades Service traffic from all other addresses,
-# which would hide the sender from network policies. A secondary network does not use it.
+# range is the distribution's default pod range, which a new cluster takes. Its kube-proxy masquerades Service traffic from all
+# other addresses, which would hide the sender from network policies. A secondary network does not use it.
 #
 # secondary has the settings that differ with `mode: secondary`, for which there are no overlays.
 k3s:

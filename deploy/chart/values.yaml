@@ -5,11 +5,11 @@
 mode: primary
 
 # encrypted, trusted-lan or nat, which docs/start/configurations.md explains. Each mounts the Secret fastdp-password, or that of
-# passwordSecret, and makes auto the default of env.IPALLOC_RANGE. env and args override its settings.
+# passwordSecret. env and args override its settings.
 configuration: ""
 
-# The Kubernetes distribution: k3s, rke2, k0s, talos or microk8s. It sets the pod range and the defaults of cni and
-# loadKernelModules, as presets.yaml shows. To keep the range of a running cluster, set configuration or env.IPALLOC_RANGE.
+# The Kubernetes distribution: k3s, rke2, k0s, talos or microk8s. It sets the pod range of a new cluster, and the defaults
+# of cni and loadKernelModules, as presets.yaml shows.
 preset: ""
 
 # The directories on the nodes in which the container runtime looks for CNI plugins and for their configuration.

@@ -22,7 +22,7 @@ patches:
             containers:
               - name: weave
                 env:
-                  - {name: IPALLOC_RANGE, value: 10.1.0.0/16}
+                  - {name: NEW_CLUSTER_RANGE, value: 10.1.0.0/16}
                   - {name: HOST_CNI_BIN_DIR, value: /var/snap/microk8s/current/opt/cni/bin}
                   - {name: HOST_CNI_CONF_DIR, value: /var/snap/microk8s/current/args/cni-network}
                 volumeMounts:

@@ -13,4 +13,4 @@ patches:
             containers:
               - name: weave
                 env:
-                  - {name: IPALLOC_RANGE, value: 10.42.0.0/16}
+                  - {name: NEW_CLUSTER_RANGE, value: 10.42.0.0/16}

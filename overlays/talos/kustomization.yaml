@@ -21,7 +21,7 @@ patches:
             containers:
               - name: weave
                 env:
-                  - {name: IPALLOC_RANGE, value: 10.244.0.0/16}
+                  - {name: NEW_CLUSTER_RANGE, value: 10.244.0.0/16}
                   - {name: HOST_CNI_BIN_DIR, value: /opt/cni/bin}
             volumes:
               - {name: cni-bin2, $patch: delete}

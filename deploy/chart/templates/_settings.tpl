@@ -71,8 +71,6 @@
 {{- fail (printf "configuration %q is unknown: choose one of %s" (toString .) (keys $configurations | sortAlpha | join ", ")) }}
 {{- end }}
 {{- if eq $mode "secondary" }}{{ fail "configuration is set, but it is only for a primary network: set passwordSecret instead" }}{{ end }}
-{{- $_ := set $settings "newClusterRange" $settings.range }}
-{{- $_ := set $settings "range" "auto" }}
 {{- /* merge fills in only what is still empty or false. */}}
 {{- $_ := merge $settings (get $configurations $name) (dict "passwordSecret" "fastdp-password" "mountPassword" true) }}
 {{- end }}

@@ -18,8 +18,7 @@
 {{- end }}
 {{- range $name, $value := $.Values.env }}{{ $env = append $env (dict "name" $name "value" (toString $value)) }}{{ end }}
 {{- if eq $container.name "weave" }}
-{{- $derived := dict "IPALLOC_RANGE" $settings.range "HOST_CNI_BIN_DIR" $settings.binDir "HOST_CNI_CONF_DIR" $settings.confDir }}
-{{- $_ := set $derived "NEW_CLUSTER_RANGE" $settings.newClusterRange }}
+{{- $derived := dict "NEW_CLUSTER_RANGE" $settings.range "HOST_CNI_BIN_DIR" $settings.binDir "HOST_CNI_CONF_DIR" $settings.confDir }}
 {{- range $name, $value := $derived }}
 {{- if and $value (not (hasKey $.Values.env $name)) }}{{ $env = append $env (dict "name" $name "value" $value) }}{{ end }}
 {{- end }}

@@ -12,6 +12,7 @@ import io.fastdp.controller.membership.PasswordRotation;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +79,12 @@ final class PasswordFeature implements Feature<PasswordFeature.Settings, Passwor
         }
 
         @Override
-        public void start(AgentCore node) {
+        public void start(AgentCore node) throws IOException {
             StateFile file = new StateFile(
                     AgentFile.PASSWORD_USE.path(context.config().identity().dbPrefix()));
+            if (context.config().mesh().passwordSource().isEmpty() && file.exists()) {
+                file.delete(); // It would make the next start demand a password.
+            }
             rotation = context.config()
                     .mesh()
                     .passwordSource()

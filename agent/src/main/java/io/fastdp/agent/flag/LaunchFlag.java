@@ -58,6 +58,9 @@ public enum LaunchFlag {
     PASSWORD(Group.ENCRYPTION, Kind.SECRET, "PASSWORD", "", """
             The password itself. Prefer `--password-file`, because other users can see this value in the process list
             while the agent starts."""),
+    DROP_PASSWORD(Group.ENCRYPTION, """
+            Start without a password although this node has had one. Otherwise the agent refuses that. It is needed for
+            one start only."""),
     TRUSTED_SUBNETS(Group.ENCRYPTION, Kind.TEXT, "CIDR,...", "", """
             Subnets in which the containers' traffic between nodes needs no encryption. Each of two nodes must list the
             other's subnet."""),
@@ -71,6 +74,9 @@ public enum LaunchFlag {
     IPALLOC_RANGE(Group.ADDRESSES, Kind.TEXT, "CIDR", "10.32.0.0/12", """
             The address range from which containers get their addresses. It must be the same on all nodes. With an
             empty value, this agent allocates no addresses."""),
+    FORMER_RANGE(Group.ADDRESSES, Kind.TEXT, "CIDR", "", """
+            Discard the addresses that were saved for this range. Otherwise the agent refuses to leave a range in which
+            containers hold addresses, or which Weave Net has used. It is needed for one start only."""),
     IPALLOC_DEFAULT_SUBNET(Group.ADDRESSES, Kind.TEXT, "CIDR", "", """
             The subnet for containers that do not ask for a particular one. Default: the whole address range."""),
     FIXED_RANGE(Group.ADDRESSES, Kind.TEXT, "CIDR", "", """

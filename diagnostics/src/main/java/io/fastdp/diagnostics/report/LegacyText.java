@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <p>The strings in this class are what those programs print. Never reword them, and do not add messages of later
  * versions.
  */
-final class LegacyText {
+public final class LegacyText {
     private static final String PEER_NAME = "((?:[0-9a-f]{2}:){5}[0-9a-f]{2})";
     private static final Pattern PEER = Pattern.compile(PEER_NAME + "\\((.*)\\)$");
     private static final Pattern PROBLEM_LINE = Pattern.compile(" *(?:NotReady|Problem): (.*)");
@@ -131,6 +131,11 @@ final class LegacyText {
                 .filter(text -> text.startsWith("this node has no "))
                 .findFirst()
                 .map(text -> translate(SKIPPED, text).stream().toList());
+    }
+
+    /** Whether a log line is the one with which an agent without a password starts. */
+    public static boolean isStartWithoutPassword(String line) {
+        return line.equals("Communication between peers is unencrypted.");
     }
 
     static boolean isBlackHole(String mtuReason) {

@@ -55,6 +55,11 @@ public final class StateFile {
         return path;
     }
 
+    /** Whether the file or its previous generation exists, whatever its content. */
+    public boolean exists() {
+        return Files.exists(path) || Files.exists(sibling(".old"));
+    }
+
     /**
      * Replaces the content with the concatenation of these parts.
      *

@@ -97,13 +97,15 @@ public final class AllocationStore implements AllocatorService.Store {
 
     /** The range of the ring that an agent would load from this prefix, or import from Weave Net. It changes no file. */
     public static Optional<Cidr> savedRange(String dbPrefix) {
+        return inspect(dbPrefix).map(SavedRange::range);
+    }
+
+    /** Like {@link #savedRange}, with the users of that range. */
+    public static Optional<SavedRange> inspect(String dbPrefix) {
         SavedAllocations ours = JournalFiles.ofJournal(dbPrefix).recover().content();
-        return WeaveNetDataLock.read(AgentFile.WEAVE_DATABASE.path(dbPrefix))
-                .filter(theirs -> theirs.snapshot().isPresent() && isNewer(theirs, ours))
-                .orElse(ours)
-                .snapshot()
-                .filter(snapshot -> !snapshot.ring().isEmpty())
-                .flatMap(snapshot -> snapshot.ring().universe().asCidr());
+        Optional<SavedAllocations> imported = WeaveNetDataLock.read(AgentFile.WEAVE_DATABASE.path(dbPrefix))
+                .filter(theirs -> theirs.snapshot().isPresent() && isNewer(theirs, ours));
+        return imported.orElse(ours).snapshot().flatMap(snapshot -> SavedRange.of(snapshot, imported.isPresent()));
     }
 
     /** Whether an agent holds the files of this prefix. */

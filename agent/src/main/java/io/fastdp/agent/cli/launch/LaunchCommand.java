@@ -149,6 +149,7 @@ public final class LaunchCommand {
                 .filter(PasswordFile::isWorldReadable)
                 .ifPresent(file -> log.warn("The password file is world-readable: chmod 600 {}", file.path()));
         LaunchWarnings.of(values, environment, passwordFile).forEach(LaunchCommand::warn);
+        LostSettingsCheck.run(config, values);
         return agent.applyAsInt(config);
     }
 

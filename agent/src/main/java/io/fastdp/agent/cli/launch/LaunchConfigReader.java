@@ -169,6 +169,9 @@ public final class LaunchConfigReader {
             for (Feature<?, ?> feature : Features.ALL) {
                 feature.checkWithoutPassword(values);
             }
+        } else if (values.on(LaunchFlag.DROP_PASSWORD)) {
+            throw FlagException.fatal(
+                    "--drop-password (DROP_PASSWORD) is set together with a password: remove one of them");
         }
         if (values.on(LaunchFlag.IPV6_ONLY)
                 && values.nonBlank(LaunchFlag.IPALLOC_RANGE6).isEmpty()) {
@@ -311,6 +314,7 @@ public final class LaunchConfigReader {
     }
 
     private void checkRanges() throws FlagException {
+        var unused = values.subnet(LaunchFlag.FORMER_RANGE);
         Optional<Cidr> range = values.subnet(LaunchFlag.IPALLOC_RANGE);
         Optional<Cidr> subnet = values.subnet(LaunchFlag.IPALLOC_DEFAULT_SUBNET);
         Optional<String> init = values.nonBlank(LaunchFlag.IPALLOC_INIT);

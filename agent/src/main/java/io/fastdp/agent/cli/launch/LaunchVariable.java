@@ -49,6 +49,8 @@ public record LaunchVariable(String name, LaunchFlag flag) {
                 of(LaunchFlag.ADMIT_ROUTED),
                 of(LaunchFlag.HTTP_ALLOWED_HOSTS),
                 of(LaunchFlag.RESTRICT_API),
+                of(LaunchFlag.DROP_PASSWORD),
+                of(LaunchFlag.FORMER_RANGE),
                 of(LaunchFlag.IPALLOC_RANGE6),
                 SECONDARY_NETWORK,
                 new LaunchVariable("DOCKER_HOST", LaunchFlag.DOCKER_API),

@@ -32,11 +32,13 @@ class LaunchFlagTest {
             dns-ttl NUMBER "1"
             docker-api TEXT "unix:///var/run/docker.sock"
             docker-bridge TEXT ""
+            drop-password SWITCH "false"
             ebpf SWITCH "false"
             esp-offload SWITCH "false"
             expect-npc SWITCH "false"
             fixed-range TEXT ""
             flows SWITCH "false"
+            former-range TEXT ""
             help SWITCH "false"
             host TEXT ""
             host-root TEXT ""
@@ -147,6 +149,8 @@ class LaunchFlagTest {
                         "ESP_OFFLOAD esp-offload",
                         "ISOLATE_SUBNETS isolate-subnets",
                         "RESTRICT_API restrict-api",
+                        "DROP_PASSWORD drop-password",
+                        "FORMER_RANGE former-range",
                         "NEXT_PASSWORD_FILE next-password-file",
                         "MULTICAST_SNOOPING multicast-snooping",
                         "FIXED_RANGE fixed-range",

@@ -34,7 +34,7 @@ class DoctorOpenMeshIT {
             assertThat(doctor(other)).contains("\nnote: node01: " + note);
             neighbour.stop();
 
-            for (String flag : List.of("--password=secret", "--host=" + node.address())) {
+            for (String flag : List.of("--host=" + node.address(), "--password=secret")) {
                 agent.stop();
                 agent = node.launch(List.of(), "--no-fastdp", flag);
                 agent.awaitReady();

@@ -86,8 +86,8 @@ class ForgedVxlanIT {
     void policiesGoWhenTheNetworkGivesUpItsPassword(NodePair pair) {
         Cluster cluster = pair.cluster();
         cluster.agents().forEach(Agent::kill);
-        cluster.relaunchWith(1);
-        cluster.relaunchWith(2);
+        cluster.relaunchWith(1, "--drop-password");
+        cluster.relaunchWith(2, "--drop-password");
 
         for (int number = 1; number <= 2; number++) {
             Node node = cluster.node(number);

@@ -233,8 +233,8 @@ class HostChangesIT {
             Cluster cluster = pair.cluster();
             cluster.agents().forEach(Agent::stop);
 
-            cluster.relaunchWith(1);
-            cluster.relaunchWith(2).awaitEstablished("fastdp", 1);
+            cluster.relaunchWith(1, "--drop-password");
+            cluster.relaunchWith(2, "--drop-password").awaitEstablished("fastdp", 1);
 
             pair.left().awaitPing(pair.right(), cluster::logs);
             assertThat(cluster.node(1).run("nft", "list", "tables").output()).doesNotContain("fastdp-ipsec");

@@ -38,8 +38,12 @@ class StaleBridgeAddressIT {
             TestPod pod = node.pod("pod");
             agent.stop();
 
-            Agent next =
-                    node.launch(List.of(), "--no-fastdp", "--ipalloc-range=" + range, "--ipalloc-init=consensus=1");
+            Agent next = node.launch(
+                    List.of(),
+                    "--no-fastdp",
+                    "--ipalloc-range=" + range,
+                    "--former-range=10.40.0.0/16",
+                    "--ipalloc-init=consensus=1");
             next.awaitReady();
             Await.until(
                     "word of the pod",

@@ -69,6 +69,7 @@ class RealKubernetesConfigurationsIT {
         terminal.paste(
                 "kubectl -n kube-system create configmap kubeadm-config '--from-literal=ClusterConfiguration=podSubnet: 10.244.0.0/16'");
         install("kubectl apply -f deploy/fastdp.yaml");
+        terminal.paste("kubectl -n kube-system delete configmap kubeadm-config");
         for (int node = 1; node <= 2; node++) {
             kubernetes.apply(RealKubernetesIT.pod("pod" + node, node));
         }
@@ -90,7 +91,7 @@ class RealKubernetesConfigurationsIT {
     private void check(PromisedPath path, String installation, String removal) {
         System.out.println(installation);
         install(installation);
-        assertThat(fastdp("status")).contains("Range: 10.32.0.0/12");
+        assertThat(fastdp("status")).contains("Range: 10.244.0.0/16");
         TestPod client = kubernetes.pod("pod1");
         String server = kubernetes.pod("pod2").address();
         path.assertKept(

@@ -155,7 +155,8 @@ class RealKubernetesIT {
         run(pod("web", 1) + pod("client", 2));
 
         kubernetes.kubectl("-n", "kube-system", "delete", "daemonset", "weave-net", "--cascade=foreground");
-        kubernetes.apply(RealKubernetes.manifest("{name: IPALLOC_RANGE, value: 10.200.0.0/16}"));
+        kubernetes.apply(RealKubernetes.manifest(
+                "{name: IPALLOC_RANGE, value: 10.200.0.0/16}", "{name: FORMER_RANGE, value: 10.32.0.0/12}"));
         kubernetes.kubectl("-n", "kube-system", "rollout", "status", "daemonset/weave-net");
         kubernetes.kubectl("delete", "pod", "web", "client");
         run(pod("web", 1) + pod("client", 2));

@@ -124,7 +124,7 @@ class UnknownSendersIT {
         assertThat(forgedPings()).isZero();
 
         agent.kill();
-        launch(Environment.program(), TUNNELS);
+        launch(Environment.program(), TUNNELS, "--drop-password");
         killLeavingTheTable();
         agent = lab.node(1).launch(List.of(lab.node(2)), "--no-fastdp");
         await("no table with sleeve", () -> !tables().contains(TABLE));
@@ -167,8 +167,8 @@ class UnknownSendersIT {
         }
     }
 
-    private void launch(Path program, String type) {
-        agent = Agent.launch(program, lab.node(1), List.of(lab.node(2)), type);
+    private void launch(Path program, String... flags) {
+        agent = Agent.launch(program, lab.node(1), List.of(lab.node(2)), flags);
         agent.awaitEstablished("fastdp", 1);
     }
 

@@ -208,7 +208,11 @@ public final class RealKubernetes {
         String next = "- name: INIT_CONTAINER";
         String added =
                 all.stream().map(each -> "- " + each + "\n" + " ".repeat(12)).collect(Collectors.joining());
-        return Files.readString(Path.of(MANIFEST)).replace(next, added + next);
+        String manifest = Files.readString(Path.of(MANIFEST));
+        if (added.contains("name: IPALLOC_RANGE,")) {
+            manifest = manifest.replaceFirst(" +- name: IPALLOC_RANGE\n.*\n", "");
+        }
+        return manifest.replace(next, added + next);
     }
 
     /** Creates or changes the objects that a manifest describes. */

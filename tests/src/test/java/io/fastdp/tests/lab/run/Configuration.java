@@ -67,7 +67,10 @@ public enum Configuration {
     }
 
     private static boolean setsPassword(List<String> settings) {
-        return settings.stream().anyMatch(each -> each.startsWith("--password") || each.contains("WEAVE_PASSWORD"));
+        return settings.stream()
+                .anyMatch(each -> each.startsWith("--password")
+                        || each.equals("--drop-password")
+                        || each.contains("WEAVE_PASSWORD"));
     }
 
     private static Path passwordFile(Path directory) {
