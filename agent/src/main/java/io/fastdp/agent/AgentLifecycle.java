@@ -2,6 +2,8 @@ package io.fastdp.agent;
 
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.PrivateFiles;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
@@ -10,9 +12,11 @@ import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
 import io.fastdp.dns.StandbyForwarderClient;
+import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -115,6 +119,7 @@ public final class AgentLifecycle {
     }
 
     private int run() {
+        restrictFiles();
         // Added first, so that it is closed last.
         FlightRecorder recorder =
                 parts.add(FlightRecorder.start(EventFile.of(config.identity().dbPrefix()), LogOutput.standardError()));
@@ -140,6 +145,18 @@ public final class AgentLifecycle {
         return end.next()
                 .map(peers -> new AgentLifecycle(config.withMorePeers(peers), kernel, extension, onReady).run())
                 .orElse(end.failure().isEmpty() ? 0 : 1);
+    }
+
+    /** Releases up to 0.7.0 leave these files readable by all users. */
+    private void restrictFiles() {
+        for (AgentFile each : List.of(AgentFile.EVENTS, AgentFile.PASSWORD_USE, AgentFile.BUNDLE)) {
+            Path file = each.path(config.identity().dbPrefix());
+            try {
+                PrivateFiles.restrict(file);
+            } catch (IOException e) {
+                LOG.warn("Cannot keep other users from reading {}: {}", file, IoReason.of(e));
+            }
+        }
     }
 
     private RunningAgent start() throws IOException {

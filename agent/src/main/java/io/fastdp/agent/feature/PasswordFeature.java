@@ -80,7 +80,7 @@ final class PasswordFeature implements Feature<PasswordFeature.Settings, Passwor
 
         @Override
         public void start(AgentCore node) throws IOException {
-            StateFile file = new StateFile(
+            StateFile file = StateFile.ownerOnly(
                     AgentFile.PASSWORD_USE.path(context.config().identity().dbPrefix()));
             if (context.config().mesh().passwordSource().isEmpty() && file.exists()) {
                 file.delete(); // It would make the next start demand a password.

@@ -13,7 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** Replaces files so that a reader, a crash or a loss of power finds either the old content or the new. */
 public final class AtomicFile {
@@ -43,9 +42,7 @@ public final class AtomicFile {
 
     /** Like {@link #prepare}, for content that only the file's owner may read. */
     public static Path preparePrivate(Path file, byte[]... parts) throws IOException {
-        Files.deleteIfExists(temporaryOf(file));
-        Files.createFile(
-                temporaryOf(file), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        PrivateFiles.recreate(temporaryOf(file));
         return prepare(file, parts);
     }
 

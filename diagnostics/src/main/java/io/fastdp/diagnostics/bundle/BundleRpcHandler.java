@@ -6,6 +6,7 @@ import com.google.common.collect.Comparators;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.PrivateFiles;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.process.ChildProcess;
@@ -165,7 +166,7 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
         }
         command.add("-");
         ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectOutput(file.toFile())
+                .redirectOutput(PrivateFiles.recreate(file).toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         try {
             if (new ChildProcess(builder).run(timeout).status() != 0) {

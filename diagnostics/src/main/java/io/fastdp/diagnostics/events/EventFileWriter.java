@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.fastdp.base.file.PrivateFiles;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.netlink.AdvisoryLock;
 import java.io.Closeable;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +63,7 @@ final class EventFileWriter implements Closeable {
     static EventFileWriter open(Path file) throws IOException {
         Path path = file.toAbsolutePath();
         Files.createDirectories(path.getParent());
-        FileChannel channel = FileChannel.open(path, CREATE, READ, WRITE);
+        FileChannel channel = FileChannel.open(path, Set.of(CREATE, READ, WRITE), PrivateFiles.ownerOnly());
         Optional<AdvisoryLock> lock = Optional.empty();
         try {
             lock = AdvisoryLock.exclusive(path);

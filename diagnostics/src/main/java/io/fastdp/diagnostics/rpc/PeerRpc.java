@@ -245,6 +245,11 @@ public final class PeerRpc implements AutoCloseable {
 
         @Override
         public void onUnicast(PeerName source, byte[] payload) {
+            // This node's own requests have more rights, and never pass the mesh.
+            if (source.equals(self)) {
+                LOG.debug("Ignored a message on channel {} that claims to come from this node", CHANNEL);
+                return;
+            }
             try {
                 RpcMessage message = RpcMessage.decode(payload);
                 if (message.type() == RpcMessage.Type.REQUEST) {

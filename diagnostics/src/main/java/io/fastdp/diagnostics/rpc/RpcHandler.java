@@ -9,7 +9,7 @@ public interface RpcHandler<Q, R> {
     /**
      * Handles a request on a worker thread, which is interrupted when the request times out.
      *
-     * @param requester the claimed sender; any member of the mesh can forge it
+     * @param requester the claimed sender; any member of the mesh can forge any name but this node's
      * @throws IOException to refuse the request; the message is shown to the requester's operator
      */
     R handle(PeerName requester, Q request) throws IOException, InterruptedException;

@@ -59,6 +59,19 @@ class BundleRpcHandlerTest {
     }
 
     @Test
+    void onlyTheOwnerCanReadTheBundleWhileItIsWritten() throws Exception {
+        BundleRpcHandler reportsMode = new BundleRpcHandler(
+                folder + "/weave", () -> List.of("sh", "-c", "stat -Lc %a /dev/stdout"), BundleRpcHandler.MAX_WAIT);
+
+        Response chunk = reportsMode.handle(REQUESTER, Request.chunk(reportsMode.handle(REQUESTER, CREATE), 0));
+
+        assertThat(chunk.chunk().orElseThrow())
+                .asBase64Decoded()
+                .asString(UTF_8)
+                .isEqualTo("600\n");
+    }
+
+    @Test
     void failedCreationIsReportedAndCanBeRepeated() throws Exception {
         Response pending = handler.handle(REQUESTER, CREATE);
 

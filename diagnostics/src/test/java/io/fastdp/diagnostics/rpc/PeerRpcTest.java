@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.rpc;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.JsonField;
@@ -11,6 +12,7 @@ import io.fastdp.mesh.MeshView;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.gossip.Gossiper;
+import io.fastdp.mesh.gossip.UnicastGossiper;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.topology.ConnectionSummary;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -131,6 +134,24 @@ class PeerRpcTest {
         assertThat(answer.reason()).isEmpty();
         assertThat(answer.json()).isEqualTo("{\"text\":\"00:00:00:00:00:01 said hello\"}");
         assertThat(answer.peer().nickName()).isEqualTo("host3");
+    }
+
+    @Test
+    void requestFromTheMeshInThisNodesNameIsNotAccepted() throws ProtocolException {
+        List<byte[]> replies = new CopyOnWriteArrayList<>();
+        Gossiper receiver =
+                requireNonNull(wire.put(PeerName.of(3), (UnicastGossiper) (from, reply) -> replies.add(reply)));
+        asked.register(kind("capture", Access.WITH_PASSWORD), (from, request) -> request);
+        RpcMessage.Request request = new RpcMessage.Request("capture", LONG.toMillis(), TEXT);
+
+        receiver.onUnicast(
+                PeerName.of(3),
+                RpcMessage.of(RpcMessage.Type.REQUEST, 1, request).encode());
+
+        // An accepted request is acknowledged before its handler runs.
+        assertThat(replies).isEmpty();
+        assertThat(asked.request(PeerName.of(3), "capture", TEXT, LONG).join().reason())
+                .isEmpty();
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.fastdp.diagnostics.events.LivenessRecord;
 import io.fastdp.diagnostics.events.RecordedEvent;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,6 +61,8 @@ public final class EventsCommand {
             return console.failed("there is no " + file.path()
                     + ": no agent has recorded events there; if the agent runs in a container, run this command"
                     + " inside it, otherwise pass the agent's --db-prefix");
+        } catch (AccessDeniedException e) {
+            return console.failed("run it as root: other users cannot read " + file.path());
         } catch (IOException e) {
             return console.failed("cannot read " + file.path() + ": " + IoReason.of(e));
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.base.file.PrivateFiles;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,7 +10,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
@@ -78,7 +78,7 @@ record OutputFile(String name, Console console) {
         return Channels.newOutputStream(Files.newByteChannel(
                 Path.of(name),
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+                PrivateFiles.ownerOnly()));
     }
 
     @Override

@@ -2,14 +2,21 @@ package io.fastdp.tests.e2e.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The control API tells root from the node's other users, and from callers on other hosts. */
+/** Only root on the node controls the agent and reads its private files. */
 @AnyConfiguration
 class RestrictedApiIT {
     private static final String NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups";
@@ -72,6 +79,32 @@ class RestrictedApiIT {
                     .endsWith("403");
             assertThat(curl(node, "", CAPTURE)).endsWith("200");
             assertThat(curl(node, NOBODY, "-X POST 127.0.0.1:6784/ip/web")).endsWith("200");
+        }
+    }
+
+    @Test
+    void onlyRootReadsTheFilesWithEventsAndFingerprints() throws IOException {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Path state = lab.directory(node.name());
+            List<String> left = List.of("weaveevents.damaged", "weavepassword-use.damaged", "weavebundle.tar.gz");
+            for (String name : left) {
+                Files.setPosixFilePermissions(
+                        Files.createFile(state.resolve(name)), PosixFilePermissions.fromString("rw-r--r--"));
+            }
+
+            Agent agent = node.launch(List.of(), ALONE, SharedPair.PASSWORD);
+            Await.until(
+                    "the fingerprints",
+                    Lab.COMMAND_LIMIT,
+                    agent::log,
+                    () -> Files.exists(state.resolve("weavepassword-use")));
+
+            for (String name : Iterables.concat(left, List.of("weaveevents", "weavepassword-use"))) {
+                assertThat(Files.getPosixFilePermissions(state.resolve(name)))
+                        .as(name)
+                        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            }
         }
     }
 
