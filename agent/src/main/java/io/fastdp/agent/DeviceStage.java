@@ -15,9 +15,11 @@ import io.fastdp.controller.forwarding.DatapathPorts;
 import io.fastdp.controller.secondary.HostIsolation;
 import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.controller.startup.DeviceSetupContext;
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -44,6 +46,9 @@ record DeviceStage(
     }
 
     NodeDevices run() throws IOException {
+        if (isFirstStart) {
+            removeStaleTables();
+        }
         agent.features.instances().forEach(Feature.Instance::stopPredecessor);
         agent.encryption.closePort();
         Optional<HostIsolation> isolation = isolate();
@@ -80,6 +85,17 @@ record DeviceStage(
                 hooks.ownership(),
                 attachers,
                 attachers.apply(setup.route()));
+    }
+
+    /**
+     * Tables without the devices usually come from a saved ruleset (ADR 83). They must go before new devices and containers
+     * get the indexes and addresses that they name.
+     */
+    private void removeStaleTables() throws IOException {
+        List<String> removed = AgentTable.removeAll(agent.kernel, AgentTable.Scope.values());
+        if (!removed.isEmpty()) {
+            LOG.info("Removed nftables tables that have outlasted the agent's devices: {}", String.join(", ", removed));
+        }
     }
 
     private PortHooks portHooks(BridgeState bridge) throws IOException {

@@ -4,6 +4,7 @@ import io.fastdp.diagnostics.drops.DropReport.Drop;
 import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.loss.LossCause;
 import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
+import io.fastdp.firewall.table.SavedDeviceChains;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
@@ -62,7 +63,8 @@ final class RuleWatch implements Closeable {
                 !Sysctl.read("netfilter/nf_conntrack_count").orElse("0").equals("0");
         RuleWatch watch = new RuleWatch(kernel, traffic, node, true);
         return NetlinkCalls.closingOnFailure(watch::close, () -> {
-            boolean atPorts = watch.installIfSupported(NftFamily.NETDEV, SamplingTable::atPorts);
+            SavedDeviceChains saved = SavedDeviceChains.probe(watch.nft);
+            boolean atPorts = watch.installIfSupported(NftFamily.NETDEV, table -> table.atPorts(saved));
             boolean isLinuxBridge = isLinuxBridge(kernel, bridge);
             if (!isLinuxBridge) {
                 watch.notSeen.add("whether other containers send to " + traffic.name() + ", because " + bridge

@@ -5,6 +5,7 @@ import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
 import com.google.common.collect.Iterables;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.firewall.table.HookPriority;
+import io.fastdp.firewall.table.SavedDeviceChains;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.conntrack.TrackedConnection;
@@ -95,7 +96,7 @@ final class SamplingTable {
     }
 
     /** For the family {@code netdev}: flags what the container sends, whichever source address it uses. */
-    List<NftChange> atPorts() {
+    List<NftChange> atPorts(SavedDeviceChains saved) {
         NftRule arp = flag(ofType(NftRule.builder(), EtherTypes.ARP));
         List<NftRule> rules = traffic.other()
                 .map(other -> List.of(
@@ -103,7 +104,8 @@ final class SamplingTable {
                 .orElseGet(() -> List.of(arp, sample(NftRule.builder())));
         for (ContainerDevice each : traffic.interfaces()) {
             changes.add(table.addIngressChain(each.port(), each.port(), HookPriority.SAMPLING));
-            rules.forEach(rule -> changes.add(table.appendRule(each.port(), rule)));
+            saved.loadable(rules, /* isEgress= */ false)
+                    .forEach(rule -> changes.add(table.appendRule(each.port(), rule)));
         }
         return changes;
     }

@@ -34,7 +34,7 @@ public final class HairpinBroadcastFilter {
     private static final NftRule RULE = NftRule.builder()
             // The lowest bit of the first octet is set for multicast and broadcast.
             .hasAnyBit(PacketField.link(0, 1), FieldValue.u8(1))
-            .isIn(PORTS.name(), PacketField.INCOMING_INDEX, PacketField.OUTGOING_INDEX)
+            .isIn(PORTS.name(), PacketField.INCOMING_LINK, PacketField.OUTGOING_LINK)
             .drop();
 
     private HairpinBroadcastFilter() {}
@@ -49,6 +49,6 @@ public final class HairpinBroadcastFilter {
     }
 
     private static FieldValue key(LinkIndex port) {
-        return FieldValue.joined(FieldValue.u32(port.value()), FieldValue.u32(port.value()));
+        return FieldValue.joined(FieldValue.link(port), FieldValue.link(port));
     }
 }

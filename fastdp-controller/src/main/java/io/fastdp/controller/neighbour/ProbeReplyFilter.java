@@ -10,11 +10,9 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
-import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.route.LinkIndex;
 import java.util.List;
 
@@ -59,15 +57,15 @@ public final class ProbeReplyFilter {
             .drop();
 
     /** The index is part of the name, because only some kernels apply a chain to a later device of the same name. */
-    private record PortChain(String device, LinkIndex port) implements TableContent.Chain {
+    private record PortChain(String device, LinkIndex port) implements TableContent.OnDevice {
         @Override
         public String chainName() {
             return device + "-" + port.value();
         }
 
         @Override
-        public NftChange addTo(TableChanges table) {
-            return HookPriority.PROBE_REPLIES.addDeviceChain(table, chainName(), device);
+        public HookPriority hook() {
+            return HookPriority.PROBE_REPLIES;
         }
 
         @Override

@@ -1,8 +1,8 @@
 package io.fastdp.controller.subnets;
 
 import static io.fastdp.netlink.nft.PacketField.DESTINATION_MAC;
-import static io.fastdp.netlink.nft.PacketField.INCOMING_INDEX;
-import static io.fastdp.netlink.nft.PacketField.OUTGOING_INDEX;
+import static io.fastdp.netlink.nft.PacketField.INCOMING_LINK;
+import static io.fastdp.netlink.nft.PacketField.OUTGOING_LINK;
 import static io.fastdp.netlink.nft.PacketField.SOURCE_MAC;
 
 import com.google.common.collect.ImmutableSetMultimap;
@@ -41,7 +41,7 @@ import java.util.Set;
  * </pre>
  */
 final class SubnetRules {
-    private static final NftSet MEMBERS = NftSet.of("members", FieldType.INTERFACE_INDEX);
+    private static final NftSet MEMBERS = NftSet.of("member-links", FieldType.INTERFACE_INDEX);
     private static final String TO_HOST = "to-host";
 
     /** Sets of a fixed size are faster. A bridge has at most 1024 ports, and deleted ones stay for a moment. */
@@ -75,22 +75,22 @@ final class SubnetRules {
         enter.add(NftRule.builder().is(PacketField.INCOMING_NAME, PEER_PORTS).accept());
         leave.add(NftRule.builder().is(PacketField.OUTGOING_NAME, PEER_PORTS).accept());
         for (Cidr network : members.keySet()) {
-            String ports = "ports-" + network.toString().replaceAll("[./]", "-");
+            String ports = "links-" + network.toString().replaceAll("[./]", "-");
             fill(table, NftSet.of(ports, FieldType.INTERFACE_INDEX), members.get(network));
             enter.add(within(from(network), DESTINATION_MAC, network)
-                    .isIn(ports, INCOMING_INDEX)
+                    .isIn(ports, INCOMING_LINK)
                     .accept());
             enter.add(from(network)
                     .hasAnyBit(FIRST_OCTET, GROUP_BIT)
-                    .isIn(ports, INCOMING_INDEX)
+                    .isIn(ports, INCOMING_LINK)
                     .accept());
-            leave.add(from(network).isIn(ports, OUTGOING_INDEX).accept());
+            leave.add(from(network).isIn(ports, OUTGOING_LINK).accept());
         }
         enter.add(isolated(SOURCE_MAC, range).drop());
-        enter.add(onMemberPort(INCOMING_INDEX).drop());
+        enter.add(onMemberPort(INCOMING_LINK).drop());
         enter.add(isolated(DESTINATION_MAC, range).drop());
         leave.add(isolated(SOURCE_MAC, range).drop());
-        leave.add(onMemberPort(OUTGOING_INDEX).drop());
+        leave.add(onMemberPort(OUTGOING_LINK).drop());
         return table.chain(NftChain.of(TO_HOST), toHost())
                 .chain(HookPriority.SUBNETS.chain(NftHook.PREROUTING), enter)
                 .chain(HookPriority.SUBNETS.chain(NftHook.POSTROUTING), leave)
@@ -99,7 +99,7 @@ final class SubnetRules {
                         HookPriority.SUBNETS.chain(NftHook.INPUT),
                         List.of(
                                 isolated(SOURCE_MAC, range).goTo(TO_HOST),
-                                onMemberPort(INCOMING_INDEX).drop()));
+                                onMemberPort(INCOMING_LINK).drop()));
     }
 
     /** The agent must hear which groups a member joins, and which addresses it announces. */
@@ -122,8 +122,7 @@ final class SubnetRules {
     }
 
     private static void fill(TableContent table, NftSet set, Set<LinkIndex> ports) {
-        table.set(set, (make, it) -> make.addFixedSet(it, SET_SIZE))
-                .fill(set, SetContent.of(ports, port -> FieldValue.u32(port.value())));
+        table.set(set, (make, it) -> make.addFixedSet(it, SET_SIZE)).fill(set, SetContent.of(ports, FieldValue::link));
     }
 
     private static NftRule.Builder onMemberPort(PacketField port) {

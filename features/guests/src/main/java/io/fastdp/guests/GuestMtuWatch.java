@@ -26,7 +26,6 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GuestMtuWatch implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(GuestMtuWatch.class);
-    private static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX);
+    private static final NftSet PORTS = NftSet.of("links", FieldType.INTERFACE_INDEX);
     private static final NftSet OVERSIZED = NftSet.of("oversized", FieldType.INTERFACE_INDEX, FieldType.IPV4_ADDRESS);
     private static final Duration REMEMBERED = Duration.ofMinutes(10);
     private static final int MAX_REMEMBERED = 256;
@@ -97,8 +96,7 @@ public final class GuestMtuWatch implements Closeable {
                 ByteBuffer fields = ByteBuffer.wrap(key.octets());
                 String address =
                         InetAddresses.fromInteger(fields.getInt(Integer.BYTES)).getHostAddress();
-                Optional.ofNullable(ports.get(new LinkIndex(
-                                fields.order(ByteOrder.nativeOrder()).getInt(0))))
+                Optional.ofNullable(ports.get(key.firstLink()))
                         .ifPresent(name -> found.add(address + " behind " + name));
             }
         } catch (NetlinkException e) {
@@ -136,15 +134,15 @@ public final class GuestMtuWatch implements Closeable {
                 .is(PacketField.ETHER_TYPE, FieldValue.be16(EtherTypes.IPV4))
                 .is(PacketField.PROTOCOL, FieldValue.u8(TCP))
                 .hasAnyBit(TCP_FLAGS, FieldValue.u8(SYN))
-                .isIn(PORTS.name(), PacketField.INCOMING_INDEX)
+                .isIn(PORTS.name(), PacketField.INCOMING_LINK)
                 // Initial TTLs are 64 or 128. A guest that routes passes on the handshakes of other networks.
                 .hasNoBit(TTL, FieldValue.u8(63))
                 .is(FIRST_OPTION, FieldValue.be16(MSS_OPTION))
                 .isBetween(MSS, FieldValue.be16(mtu - HEADERS + 1), FieldValue.be16(0xffff))
-                .renew(OVERSIZED.name(), PacketField.INCOMING_INDEX, PacketField.IPV4_SOURCE)
+                .renew(OVERSIZED.name(), PacketField.INCOMING_LINK, PacketField.IPV4_SOURCE)
                 .goOn();
         return new TableContent()
-                .fill(PORTS, SetContent.of(ports, StandbyTable::key))
+                .fill(PORTS, SetContent.of(ports, FieldValue::link))
                 .set(OVERSIZED, (to, set) -> to.addExpiringSet(set, REMEMBERED, MAX_REMEMBERED))
                 .chain(HookPriority.GUEST_MTU.chain(NftHook.PREROUTING), List.of(rule));
     }

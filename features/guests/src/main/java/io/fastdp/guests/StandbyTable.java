@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Drops the frames of the ports on standby. The kernel opens a port at its first RARP, so the switch does not wait for the agent, and an agent that
@@ -38,7 +39,7 @@ final class StandbyTable implements Closeable {
     private static final NftSet STANDBY = NftSet.of("standby", FieldType.INTERFACE_INDEX);
     private static final NftSet ARRIVED = NftSet.of("arrived", FieldType.INTERFACE_INDEX);
     private static final String WAITING = "waiting";
-    private static final PacketField PORT = PacketField.INCOMING_INDEX;
+    private static final PacketField PORT = PacketField.INCOMING_LINK;
     private static final Duration ARRIVAL_LIFETIME = Duration.ofDays(1);
     private static final int MAX_ARRIVALS = 16_384;
 
@@ -72,7 +73,10 @@ final class StandbyTable implements Closeable {
     synchronized Set<LinkIndex> audit() throws NetlinkException {
         write(ports);
         List<FieldValue> arrived = ports.isEmpty() ? List.of() : table.keys(ARRIVED);
-        return Set.copyOf(Sets.filter(ports, port -> arrived.contains(key(port))));
+        return arrived.stream()
+                .map(FieldValue::firstLink)
+                .filter(ports::contains)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private void write(Set<LinkIndex> wanted) throws NetlinkException {
@@ -91,16 +95,12 @@ final class StandbyTable implements Closeable {
                         .accept(),
                 NftRule.builder().drop());
         return new TableContent()
-                .fill(STANDBY, SetContent.of(standby, StandbyTable::key))
+                .fill(STANDBY, SetContent.of(standby, FieldValue::link))
                 .set(ARRIVED, (to, set) -> to.addExpiringSet(set, ARRIVAL_LIFETIME, MAX_ARRIVALS))
                 .chain(NftChain.of(WAITING), waiting)
                 .chain(
                         HookPriority.STANDBY.chain(NftHook.PREROUTING),
                         List.of(NftRule.builder().isIn(STANDBY.name(), PORT).goTo(WAITING)));
-    }
-
-    static FieldValue key(LinkIndex port) {
-        return FieldValue.u32(port.value());
     }
 
     @Override

@@ -53,6 +53,9 @@ public final class ManagedTable implements Closeable {
     /** A hash of each chain's rules as they were first read back. The kernel adds defaults to the written ones. */
     private final Map<String, Integer> fingerprints = new HashMap<>();
 
+    /** Null until a table of the family {@code netdev} is first written. */
+    private @Nullable SavedDeviceChains savedChains;
+
     private int auditedGeneration;
     private boolean isKnownAbsent;
 
@@ -156,6 +159,9 @@ public final class ManagedTable implements Closeable {
     private void commit(List<NftChange> first, @Nullable TableContent known, TableContent wanted)
             throws NetlinkException {
         written = null;
+        if (savedChains == null && name.family() == NftFamily.NETDEV) {
+            savedChains = SavedDeviceChains.probe(nft());
+        }
         TableContent before = known == null ? new TableContent() : known;
         List<NftChange> changes = new ArrayList<>(first);
         Sets.difference(wanted.counters, before.counters).forEach(counter -> changes.add(make.addCounter(counter)));
@@ -167,7 +173,8 @@ public final class ManagedTable implements Closeable {
         changeElements(before, wanted, changes);
         // Some kernels delete a chain with its device and others keep it, so only a dump shows which ones remain.
         boolean onlyAdds = known != null && wanted.chains.entrySet().containsAll(before.chains.entrySet());
-        changeChains(onlyAdds ? List.of() : nft().chains(name), before, wanted, changes);
+        List<NftChain> restored = known == null ? SavedDeviceChains.restored(nft(), name) : List.of();
+        changeChains(onlyAdds ? List.of() : nft().chains(name), restored, before, wanted, changes);
         for (NftSet set :
                 known == null ? nft().sets(name) : Sets.difference(before.sets.keySet(), wanted.sets.keySet())) {
             boolean endsWithItsRule = set.name().startsWith("__");
@@ -213,7 +220,13 @@ public final class ManagedTable implements Closeable {
         }
     }
 
-    private void changeChains(List<NftChain> found, TableContent before, TableContent wanted, List<NftChange> changes) {
+    /** @param restored those of the found chains that have lost their device in a saved ruleset */
+    private void changeChains(
+            List<NftChain> found,
+            List<NftChain> restored,
+            TableContent before,
+            TableContent wanted,
+            List<NftChange> changes) {
         Map<String, Chain> changed = new LinkedHashMap<>(wanted.chains);
         before.chains.forEach(changed::remove);
         fingerprints.keySet().removeIf(chain -> changed.containsKey(chain) || !wanted.chains.containsKey(chain));
@@ -223,7 +236,7 @@ public final class ManagedTable implements Closeable {
             Chain next = changed.get(chain.name());
             if (next != null || !wanted.chains.containsKey(chain.name())) {
                 changes.add(make.flushChain(chain.name()));
-                if (next != null && next.matches(chain)) {
+                if (next != null && next.matches(chain) && !restored.contains(chain)) {
                     missing.remove(chain.name());
                 } else {
                     deletions.add(make.deleteChain(chain.name()));
@@ -232,7 +245,13 @@ public final class ManagedTable implements Closeable {
         }
         changes.addAll(deletions);
         missing.values().forEach(chain -> changes.add(chain.addTo(make)));
-        changed.forEach((key, chain) -> chain.rules().forEach(rule -> changes.add(make.appendRule(key, rule))));
+        changed.forEach((key, chain) -> rulesOf(chain).forEach(rule -> changes.add(make.appendRule(key, rule))));
+    }
+
+    private List<NftRule> rulesOf(Chain chain) {
+        return savedChains != null && chain instanceof TableContent.OnDevice onDevice
+                ? savedChains.loadable(chain.rules(), onDevice.hook().layer == HookPriority.Layer.DEVICE_EGRESS)
+                : chain.rules();
     }
 
     /** Whether the table is as it was last written. This costs one short request while no program changes any table. */
@@ -254,7 +273,7 @@ public final class ManagedTable implements Closeable {
         Map<String, Integer> hashes = Map.copyOf(Maps.transformValues(found, ManagedTable::fingerprint));
         hashes.forEach(fingerprints::putIfAbsent);
         return expected.chains.keySet().containsAll(found.keySet())
-                && expected.hasRuleCounts(found)
+                && expected.hasRuleCounts(found, this::rulesOf)
                 && hashes.equals(fingerprints);
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * The sets, counters and chains that a {@link ManagedTable} should have. The table keeps the content that it was last
@@ -33,6 +34,18 @@ public final class TableContent {
         /** Whether the kernel's chain of this name has the right hook, priority and policy. */
         default boolean matches(NftChain found) {
             return found.base().filter(base -> !base.drops()).isPresent();
+        }
+    }
+
+    /** A base chain on one device, in the family {@code netdev}. */
+    public interface OnDevice extends Chain {
+        HookPriority hook();
+
+        String device();
+
+        @Override
+        default NftChange addTo(TableChanges table) {
+            return hook().addDeviceChain(table, chainName(), device());
         }
     }
 
@@ -99,8 +112,12 @@ public final class TableContent {
 
     /** Whether each chain has as many rules in the kernel as it should. */
     public boolean hasRuleCounts(Map<String, List<NftRule>> found) {
+        return hasRuleCounts(found, Chain::rules);
+    }
+
+    boolean hasRuleCounts(Map<String, List<NftRule>> found, Function<Chain, List<NftRule>> rules) {
         return chains.values().stream()
-                .allMatch(chain -> chain.rules().size()
+                .allMatch(chain -> rules.apply(chain).size()
                         == found.getOrDefault(chain.chainName(), List.of()).size());
     }
 }

@@ -14,6 +14,7 @@ import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
+import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -106,6 +107,35 @@ class ManagedTableKernelTest {
 
         assertThat(run("list ruleset")).contains("{ 2, 3 }", "@ports drop");
     }
+
+    @Test
+    void listingOfDeviceChainsLoadsWithoutTheDeviceAndARepairAttachesThemAgain() throws IOException {
+        host.run("ip", "link", "add", "port", "type", "veth");
+        NftSet links = NftSet.of("links", FieldType.INTERFACE_INDEX);
+        // The second index would be negative if nft swapped its octets.
+        Set<LinkIndex> indexes = Set.of(new LinkIndex(3), new LinkIndex(128));
+        NftRule rule =
+                NftRule.builder().isIn(links.name(), PacketField.INCOMING_LINK).forwardTo(new LinkIndex(3));
+        ManagedTable devices = new ManagedTable(nft, AgentTable.OFFLOAD, NftFamily.NETDEV);
+        devices.forgoOwner();
+        devices.write(new TableContent()
+                .fill(links, SetContent.of(indexes, FieldValue::link))
+                .chain(new PortChain("full", "port", HookPriority.OFFLOAD, List.of(rule)))
+                .chain(new PortChain("empty", "port", HookPriority.OFFLOAD, List.of())));
+        assertThat(devices.repair()).isFalse();
+
+        host.run(
+                "sh",
+                "-ec",
+                "saved=$(nft list ruleset); echo \"$saved\" | unshare --net nft -f -; nft flush ruleset; echo \"$saved\" | nft -f -");
+        devices.repair();
+
+        assertThat(nft.chainsOn(AgentTable.OFFLOAD.in(NftFamily.NETDEV), "port"))
+                .hasSize(2);
+    }
+
+    private record PortChain(String chainName, String device, HookPriority hook, List<NftRule> rules)
+            implements TableContent.OnDevice {}
 
     @Test
     void teardownRemovesTheTablesOfItsScopesEvenIfTheyAreEmpty() throws IOException {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,6 +17,9 @@ import java.util.HexFormat;
  */
 public final class FieldValue implements Comparable<FieldValue> {
     private static final int IFNAMSIZ = 16; // linux/if.h
+
+    /** No interface has an index with this bit, and the program {@code nft} accepts no higher one. */
+    static final int LINK_BIT = 1 << 30;
 
     private final byte[] octets;
 
@@ -55,6 +59,17 @@ public final class FieldValue implements Comparable<FieldValue> {
                 .order(ByteOrder.nativeOrder())
                 .putInt(value)
                 .array());
+    }
+
+    /** An interface, as in {@link PacketField#INCOMING_LINK}. Its type is {@link FieldType#INTERFACE_INDEX}. */
+    public static FieldValue link(LinkIndex link) {
+        return u32(link.value() | LINK_BIT);
+    }
+
+    /** The interface with which this value begins, as a {@link #link} or as a plain index. */
+    public LinkIndex firstLink() {
+        return new LinkIndex(
+                ByteBuffer.wrap(octets).order(ByteOrder.nativeOrder()).getInt() & ~LINK_BIT);
     }
 
     /** The name of an interface. */

@@ -113,13 +113,14 @@ final class NftCodec {
         return NftFamily.of(NetfilterMessage.family(payload)).map(family -> new TableName(family, name));
     }
 
-    /** A chain of any table. */
-    record ReadChain(int family, String table, NftChain chain) {}
+    /** A chain of any table. The device is blank unless the chain is attached to exactly one. */
+    record ReadChain(int family, String table, NftChain chain, String device) {}
 
     static ReadChain readChain(ByteBuffer payload) {
         AttributeReader from = NetfilterMessage.attributes(payload);
         String table = "";
         String name = "";
+        String device = "";
         Optional<NftHook> hook = Optional.empty();
         int priority = 0;
         boolean drops = false;
@@ -134,6 +135,8 @@ final class NftCodec {
                             hook = NftHook.of(at.be32());
                         } else if (at.type() == Nft.NFTA_HOOK_PRIORITY) {
                             priority = at.be32();
+                        } else if (at.type() == Nft.NFTA_HOOK_DEV) {
+                            device = at.string();
                         }
                     }
                 }
@@ -144,7 +147,8 @@ final class NftCodec {
             }
         }
         NftChain.Base base = hook.isPresent() ? new NftChain.Base(hook.get(), priority, drops) : null;
-        return new ReadChain(NetfilterMessage.family(payload), table, new NftChain(name, Optional.ofNullable(base)));
+        return new ReadChain(
+                NetfilterMessage.family(payload), table, new NftChain(name, Optional.ofNullable(base)), device);
     }
 
     static NftSet readSet(ByteBuffer payload) {

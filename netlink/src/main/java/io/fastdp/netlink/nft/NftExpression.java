@@ -87,6 +87,11 @@ public record NftExpression(String name, ByteBuffer attributes) {
         return andThenXor(mask, new byte[mask.length], register);
     }
 
+    /** Sets bits of a number in host order. */
+    static NftExpression or(int bits, int register) {
+        return andThenXor(NftSequences.host(~bits), NftSequences.host(bits), register);
+    }
+
     /** Ands the register with the mask, and then inverts some bits. */
     static NftExpression andThenXor(byte[] mask, byte[] turned) {
         return andThenXor(mask, turned, Nft.NFT_REG_1);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Reads and changes the nftables ruleset of one network namespace. Thread-safe: requests are serialised. Every method
@@ -152,9 +153,20 @@ public final class NftNetlink implements Closeable {
 
     /** The chains of a table. Like the methods below, returns nothing if there is no such table. */
     public List<NftChain> chains(TableName table) throws NetlinkException {
+        return chains(table, any -> true);
+    }
+
+    /** The base chains of a table that are attached to this device, and to no other. */
+    public List<NftChain> chainsOn(TableName table, String device) throws NetlinkException {
+        return chains(table, each -> each.device().equals(device));
+    }
+
+    private List<NftChain> chains(TableName table, Predicate<NftCodec.ReadChain> selection) throws NetlinkException {
         return read("chains", table, Nft.NFT_MSG_GETCHAIN, Nft.NFTA_CHAIN_TABLE, payload -> {
             NftCodec.ReadChain read = NftCodec.readChain(payload);
-            return read.table().equals(table.name()) ? Optional.of(read.chain()) : Optional.empty();
+            return read.table().equals(table.name()) && selection.test(read)
+                    ? Optional.of(read.chain())
+                    : Optional.empty();
         });
     }
 

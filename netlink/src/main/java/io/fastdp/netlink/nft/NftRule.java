@@ -440,7 +440,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
         /** Sends the frame unchanged through a link; valid only in the family {@code netdev}. */
         public NftRule forwardTo(LinkIndex link) {
-            return add(NftExpression.constant(NftSequences.host(link.value()))).end(NftExpression.forward());
+            return add(NftSequences.index(link)).end(NftExpression.forward());
         }
 
         /** Masquerades the connection behind an address of this host; valid only in a chain of type nat. */

@@ -2,6 +2,7 @@ package io.fastdp.netlink.nft;
 
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -112,6 +113,15 @@ final class NftSequences {
     static NftExpression[] destinationIn(String set) {
         return new NftExpression[] {
             NftExpression.payload(Nft.NFT_PAYLOAD_NETWORK_HEADER, DESTINATION, ADDRESS), NftExpression.in(set)
+        };
+    }
+
+    /** Loads an interface's index. It is computed, because the program {@code nft} would print the constant as a name. */
+    static NftExpression[] index(LinkIndex link) {
+        return new NftExpression[] {
+            NftExpression.meta(Nft.NFT_META_IIF),
+            NftExpression.or(Integer.MAX_VALUE, Nft.NFT_REG_1),
+            NftExpression.andThenXor(host(-1), host(Integer.MAX_VALUE ^ link.value()))
         };
     }
 

@@ -46,6 +46,7 @@ public final class PacketField {
     /** One octet: 1 if the packet has arrived in IPsec, and otherwise 0. Only the hooks of incoming packets have it. */
     public static final PacketField DECRYPTED = meta(Nft.NFT_META_SECPATH, 1);
 
+    /** Four octets in host order. A saved ruleset names the interface; see {@link #INCOMING_LINK}. */
     public static final PacketField INCOMING_INDEX = meta(Nft.NFT_META_IIF, 4);
 
     /** Two octets in host order, {@code ARPHRD_} of linux/if_arp.h: 1 = Ethernet. */
@@ -57,6 +58,17 @@ public final class PacketField {
             .array());
 
     public static final PacketField OUTGOING_INDEX = meta(Nft.NFT_META_OIF, 4);
+
+    /**
+     * The incoming interface, for comparison with {@link FieldValue#link}. The program {@code nft} prints an index as the name
+     * of its interface, and refuses to load that listing if the interface is missing, as it is at boot. This field is the index
+     * with a high bit set, which {@code nft} prints as a number.
+     */
+    public static final PacketField INCOMING_LINK = link(INCOMING_INDEX);
+
+    /** Like {@link #INCOMING_LINK}, for the outgoing interface. */
+    public static final PacketField OUTGOING_LINK = link(OUTGOING_INDEX);
+
     public static final PacketField INCOMING_NAME = meta(Nft.NFT_META_IIFNAME, 16);
     public static final PacketField OUTGOING_NAME = meta(Nft.NFT_META_OIFNAME, 16);
 
@@ -130,6 +142,10 @@ public final class PacketField {
         return new PacketField(length, register -> NftExpression.meta(key, register));
     }
 
+    private static PacketField link(PacketField index) {
+        return index.then(register -> NftExpression.or(FieldValue.LINK_BIT, register));
+    }
+
     private static PacketField connection(int key, int length) {
         return new PacketField(length, register -> NftExpression.connection(key, register));
     }
@@ -181,10 +197,13 @@ public final class PacketField {
 
     /** This field with only the bits that a mask of the same length selects. The others read as zero. */
     public PacketField and(FieldValue mask) {
+        return then(register -> NftExpression.and(mask.octets(), register));
+    }
+
+    private PacketField then(IntFunction<NftExpression> operation) {
         return new PacketField(
                 length,
-                register -> Stream.concat(
-                                load(register).stream(), Stream.of(NftExpression.and(mask.octets(), register)))
+                register -> Stream.concat(load(register).stream(), Stream.of(operation.apply(register)))
                         .toList(),
                 position);
     }

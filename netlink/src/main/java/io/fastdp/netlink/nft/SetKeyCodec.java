@@ -50,7 +50,7 @@ final class SetKeyCodec {
     }
 
     private static byte[] payload(PacketField field) {
-        if (field.equals(PacketField.INCOMING_INDEX)) {
+        if (field.equals(PacketField.INCOMING_INDEX) || field.equals(PacketField.INCOMING_LINK)) {
             return expression(META, number(0, Nft.NFT_META_IIF));
         }
         List<Integer> named = NAMED.get(field);

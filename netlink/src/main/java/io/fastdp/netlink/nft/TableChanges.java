@@ -224,12 +224,10 @@ public final class TableChanges {
      * @param size the largest number of elements
      */
     public NftChange addFixedSet(NftSet set, int size) {
-        return addSet(set, 0, to -> {
-            to.nestFlagged(Nft.NFTA_SET_DESC, description -> description.be32(Nft.NFTA_SET_DESC_SIZE, size));
-            if (set.key().equals(List.of(FieldType.INTERFACE_INDEX))) {
-                to.bytes(Nft.NFTA_SET_USERDATA, SetKeyCodec.hostOrder());
-            }
-        });
+        return addSet(
+                set,
+                0,
+                to -> to.nestFlagged(Nft.NFTA_SET_DESC, description -> description.be32(Nft.NFTA_SET_DESC_SIZE, size)));
     }
 
     /**
@@ -268,15 +266,19 @@ public final class TableChanges {
     }
 
     private NftChange addSet(NftSet set, int flags, Consumer<AttributeWriter> more) {
-        return change(
-                "add set " + set.name() + " to",
-                Nft.NFT_MSG_NEWSET,
-                to -> more.accept(to.string(Nft.NFTA_SET_TABLE, table.name())
-                        .string(Nft.NFTA_SET_NAME, set.name())
-                        .be32(Nft.NFTA_SET_FLAGS, flags)
-                        .be32(Nft.NFTA_SET_KEY_TYPE, FieldType.numberOf(set.key()))
-                        .be32(Nft.NFTA_SET_KEY_LEN, set.keyLength())
-                        .be32(Nft.NFTA_SET_ID, SET_ID)));
+        return change("add set " + set.name() + " to", Nft.NFT_MSG_NEWSET, to -> {
+            to.string(Nft.NFTA_SET_TABLE, table.name())
+                    .string(Nft.NFTA_SET_NAME, set.name())
+                    .be32(Nft.NFTA_SET_FLAGS, flags)
+                    .be32(Nft.NFTA_SET_KEY_TYPE, FieldType.numberOf(set.key()))
+                    .be32(Nft.NFTA_SET_KEY_LEN, set.keyLength())
+                    .be32(Nft.NFTA_SET_ID, SET_ID);
+            if (set.key().equals(List.of(FieldType.INTERFACE_INDEX)) && !set.ranges()) {
+                // The kernel keeps the last user data, so those that follow take precedence.
+                to.bytes(Nft.NFTA_SET_USERDATA, SetKeyCodec.hostOrder());
+            }
+            more.accept(to);
+        });
     }
 
     private static void length(FieldType field, AttributeWriter fields) {

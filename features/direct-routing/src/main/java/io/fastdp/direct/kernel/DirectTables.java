@@ -130,7 +130,7 @@ final class DirectTables {
     /** The cards on which the packets of peers may still arrive, whether or not those peers are agreed now. */
     Set<LinkIndex> acceptingCards() throws NetlinkException {
         return nft.elements(DEVICES, ReceiveRules.ACCEPTED).stream()
-                .map(each -> Rules.link(each.first()))
+                .map(each -> each.first().firstLink())
                 .collect(Collectors.toSet());
     }
 

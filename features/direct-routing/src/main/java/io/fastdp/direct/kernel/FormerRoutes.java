@@ -87,7 +87,7 @@ public final class FormerRoutes {
     private static void restoreValidMark(NetlinkKernel kernel, RouteNetlink route) throws IOException {
         try (NftNetlink nft = NftNetlink.open(kernel)) {
             for (NftElement each : nft.elements(AgentTable.FORMER_DIRECT.in(NftFamily.IP), VALID_MARK)) {
-                Optional<Link> link = route.links().get(Rules.link(each.first()));
+                Optional<Link> link = route.links().get(each.first().firstLink());
                 if (link.isPresent()) {
                     Sysctl.ensure("ipv4/conf/" + link.get().name() + "/src_valid_mark", 0);
                 }

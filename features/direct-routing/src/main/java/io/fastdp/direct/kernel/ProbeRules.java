@@ -74,9 +74,7 @@ final class ProbeRules {
     static void addToBridge(TableContent table, NodeSettings node) {
         NftRule renewal = NftRule.builder()
                 .is(SOURCE_MAC, AGENT)
-                .is(
-                        PacketField.INCOMING_INDEX,
-                        FieldValue.u32(node.port().index().value()))
+                .is(PacketField.INCOMING_LINK, FieldValue.link(node.port().index()))
                 .renew(Rules.LEASE.name(), PacketField.ETHER_TYPE)
                 .drop();
         table.chain(HookPriority.DIRECT_RENEWALS.chain(NftHook.PREROUTING), List.of(renewal));

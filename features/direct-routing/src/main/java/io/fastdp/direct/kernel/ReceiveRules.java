@@ -69,7 +69,7 @@ final class ReceiveRules {
     }
 
     static FieldValue key(LinkIndex card, MacAddress peer) {
-        return FieldValue.joined(FieldValue.u32(card.value()), FieldValue.mac(peer));
+        return FieldValue.joined(FieldValue.link(card), FieldValue.mac(peer));
     }
 
     /** The map from a peer's MAC address and an address that it announces to the MAC address of that container. */
@@ -90,7 +90,7 @@ final class ReceiveRules {
                 NftChain.of(PROBES),
                 List.of(
                         Rules.leased(from(PEERS))
-                                .renew(ACCEPTED.name(), PacketField.INCOMING_INDEX, SOURCE_MAC)
+                                .renew(ACCEPTED.name(), PacketField.INCOMING_LINK, SOURCE_MAC)
                                 .forwardTo(node.port().index()),
                         Rules.leased(NftRule.builder()).drop(),
                         // After a rollback, an earlier release must not prove a path whose packets these rules still
@@ -117,7 +117,7 @@ final class ReceiveRules {
     }
 
     private static NftRule.Builder from(NftSet peers) {
-        return Rules.ethernet().isIn(peers.name(), PacketField.INCOMING_INDEX, SOURCE_MAC);
+        return Rules.ethernet().isIn(peers.name(), PacketField.INCOMING_LINK, SOURCE_MAC);
     }
 
     private static List<NftRule> fromCard(

@@ -12,10 +12,8 @@ import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -78,12 +76,6 @@ final class Rules {
     /** The IP address in the key of a {@link #pair}. */
     static InetAddress address(FieldValue pair) {
         return IpAddresses.exact(Arrays.copyOfRange(pair.octets(), Long.BYTES, pair.length()));
-    }
-
-    /** The interface with which a key begins. */
-    static LinkIndex link(FieldValue key) {
-        return new LinkIndex(
-                ByteBuffer.wrap(key.octets()).order(ByteOrder.nativeOrder()).getInt());
     }
 
     /** Adds a map whose values are MAC addresses. */

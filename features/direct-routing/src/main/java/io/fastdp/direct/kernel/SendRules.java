@@ -147,11 +147,11 @@ final class SendRules {
     private static void addHooks(TableContent table, ExitHook hook, Devices devices) {
         if (hook == ExitHook.POSTROUTING) {
             table.set(EXITS, (make, set) -> make.addFixedSet(set, MAX_PORTS))
-                    .fill(EXITS, SetContent.of(devices.exits().keySet(), exit -> FieldValue.u32(exit.value())));
+                    .fill(EXITS, SetContent.of(devices.exits().keySet(), FieldValue::link));
             table.chain(
                     HookPriority.DIRECT_EXIT.chain(NftHook.POSTROUTING),
                     List.of(NftRule.builder()
-                            .isIn(EXITS.name(), PacketField.OUTGOING_INDEX)
+                            .isIn(EXITS.name(), PacketField.OUTGOING_LINK)
                             .goTo(DIVERT)));
         } else {
             List<NftRule> rules = List.of(NftRule.builder().goTo(DIVERT));

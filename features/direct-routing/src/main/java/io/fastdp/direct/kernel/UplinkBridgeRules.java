@@ -49,7 +49,7 @@ final class UplinkBridgeRules {
         agreed.forEach(each -> peers.add(each.mac()));
         List<NftRule> rules = node.networks().stream()
                 .map(network -> Rules.of(network.version())
-                        .isIn(PORTS.name(), PacketField.INCOMING_INDEX, DESTINATION_MAC)
+                        .isIn(PORTS.name(), PacketField.INCOMING_LINK, DESTINATION_MAC)
                         .destinationIn(network.range())
                         .sourceIn(network.range())
                         .isIn(PEERS.name(), SOURCE_MAC)

@@ -341,10 +341,12 @@ class DirectKernelKernelTest {
 
     @ParameterizedTest
     @EnumSource
-    void savedRulesetLoadsAgain(ExitHook hook) throws IOException {
+    void savedRulesetLoadsWithAndWithoutTheDevices(ExitHook hook) throws IOException {
         install(hook);
 
+        sh("nft list ruleset | unshare --net nft -f -");
         sh("saved=$(nft list ruleset); nft flush ruleset; echo \"$saved\" | nft -f -");
+        kernel.repair();
 
         assertCarriesBothDirections();
     }

@@ -28,15 +28,15 @@ import java.util.stream.Stream;
 /**
  * The sets and rules of the guard's tables. The sets say who owns what. Stateless.
  *
- * <p>Only the ports in the set {@code ports} are checked. The kernel does not reuse an interface index, so a table that
+ * <p>Only the ports in the set {@code links} are checked. The kernel does not reuse an interface index, so a table that
  * an earlier release inherits does not affect the containers which that release attaches.
  *
  * <p>An address is foreign if it has an owner and the port may not use it. A refusal records, counts and drops. The table
  * of the family {@code netdev} has a chain like {@code prerouting} for each port, in place of the first two.
  *
  * <pre>
- * chain prerouting      not in ports → accept; IP except ICMP, from a permitted MAC address → accept; goto check
- * chain input           from one of ports to 01:80:c2:00:xx:xx → goto check
+ * chain prerouting      not in links → accept; IP except ICMP, from a permitted MAC address → accept; goto check
+ * chain input           from one of links to 01:80:c2:00:xx:xx → goto check
  * chain check           a reserved address without an owner → jump reserved-FIELD
  *                       a foreign source MAC address, ARP sender or source of a redirect → refuse
  *                       neighbour discovery → goto discovery; a second tag after VLAN 0 → drop
@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class GuardRules {
-    static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX);
+    static final NftSet PORTS = NftSet.of("links", FieldType.INTERFACE_INDEX);
 
     /** How long a refused claim stays in its set after the last frame. */
     private static final Duration REFUSAL_TIMEOUT = Duration.ofMinutes(1);
@@ -69,7 +69,7 @@ final class GuardRules {
     private static final int NEIGHBOUR_ADVERTISEMENT = 136;
     private static final int REDIRECT = 137;
 
-    private static final PacketField PORT = PacketField.INCOMING_INDEX;
+    private static final PacketField PORT = PacketField.INCOMING_LINK;
     private static final PacketField SOURCE_MAC = PacketField.link(6, 6);
     private static final PacketField SOURCE_MAC_AND_TYPE = PacketField.link(6, 8);
     private static final PacketField VLAN_TAG = PacketField.link(14, 2);
@@ -94,7 +94,7 @@ final class GuardRules {
 
     /** The pairs of a port and an owned address that it may use. */
     static NftSet permitted(Kind kind) {
-        return NftSet.of(name("permitted", kind), FieldType.INTERFACE_INDEX, type(kind));
+        return NftSet.of(name("allowed", kind), FieldType.INTERFACE_INDEX, type(kind));
     }
 
     /** The pairs of a port and an address that it was recently refused. The rules fill this set. */
@@ -193,7 +193,7 @@ final class GuardRules {
                     .forEach((port, allowed) -> allowed.stream()
                             .filter(isOfKind)
                             .forEach(each ->
-                                    rules.add(within(frames.get().is(PORT, FieldValue.u32(port.value())), each, claimed)
+                                    rules.add(within(frames.get().is(PORT, FieldValue.link(port)), each, claimed)
                                             .goBack())));
             rules.add(
                     frames.get().renew(refused(kind).name(), withPort(claimed)).goOn());

@@ -111,7 +111,7 @@ public final class GuardTable implements Closeable {
             content.fill(GuardRules.permitted(kind), SetContent.of(permitted, PortAddress::key));
             content.fill(GuardRules.owned(kind), new Owned(wanted.owned(), kind));
         }
-        content.fill(PORTS, SetContent.of(wanted.ports(), port -> FieldValue.u32(port.value())));
+        content.fill(PORTS, SetContent.of(wanted.ports(), FieldValue::link));
         hooks.forEach(content::chain);
         table.write(content);
     }

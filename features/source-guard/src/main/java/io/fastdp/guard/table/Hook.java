@@ -39,15 +39,15 @@ public sealed interface Hook extends TableContent.Chain {
      *
      * @param macs the MAC addresses that the port owns
      */
-    record Ingress(LinkIndex port, String device, List<Address> macs) implements Hook {
+    record Ingress(LinkIndex port, String device, List<Address> macs) implements Hook, TableContent.OnDevice {
         @Override
         public String chainName() {
             return device + "-" + port.value();
         }
 
         @Override
-        public NftChange addTo(TableChanges table) {
-            return HookPriority.SOURCES_ON_PORT.addDeviceChain(table, chainName(), device);
+        public HookPriority hook() {
+            return HookPriority.SOURCES_ON_PORT;
         }
 
         @Override

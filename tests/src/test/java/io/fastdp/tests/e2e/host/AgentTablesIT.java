@@ -24,6 +24,7 @@ import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.GuardHooks;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.SavedRuleset;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
@@ -43,7 +44,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damages each registered nftables table in turn. The kernel must refuse the change or the agent must undo it, and
+ * Loads a listing of each registered nftables table as at boot, and then damages the tables in turn. The kernel must refuse the change or the agent must undo it, and
  * {@code fastdp reset} must leave no table. The repair times are printed, but not judged.
  */
 @RunsIn(Configuration.VXLAN)
@@ -59,11 +60,11 @@ class AgentTablesIT {
         KUBERNETES,
         PASSWORD,
         GUESTS,
-        /** Only older kernels or releases have the table. {@code DirectKernelKernelTest} damages the one in use. */
+        /** Only older kernels or releases have the table. {@code DirectKernelKernelTest} saves and damages the one in use. */
         NONE,
-        /** The table needs WireGuard. {@code TwoHomesIT} deletes it. */
+        /** The table needs WireGuard. {@code TwoHomesIT} saves and deletes it. */
         WIREGUARD,
-        /** Only a relay has the table. {@code BroadcastLoopIT} tries to delete it. */
+        /** Only a relay has the table. {@code BroadcastLoopIT} saves it, and tries to delete it. */
         RELAY
     }
 
@@ -191,11 +192,6 @@ class AgentTablesIT {
             node.fastdp("attach-bridge", "vmbr").orFail();
             awaitBridgeTable(node, cluster.node(2).agent(), "fastdp-guest-mtu");
             damageEach(Setup.GUESTS, node, cluster.node(2).agent());
-            node.run(
-                            "sh",
-                            "-ec",
-                            "nft list tables | grep -E 'joined|standby|guest|gateway' | while read -r table; do nft list $table | nft -c -f -; done")
-                    .orFail();
             cluster.node(2).agent().stop();
             assertNoTableAfter(
                     node,
@@ -234,6 +230,7 @@ class AgentTablesIT {
                 return tables.stream().allMatch(table -> read(node, nft, table).equals(intact.get(table)));
             });
             assertThat(nft.tables()).containsAll(tables);
+            SavedRuleset.assertLoadsAtBoot(node);
             for (Damage damage : Damage.values()) {
                 for (TableName table : tables) {
                     String what = damage + " of " + table;

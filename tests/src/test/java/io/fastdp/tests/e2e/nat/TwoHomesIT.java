@@ -11,6 +11,7 @@ import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.SavedRuleset;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.nat.NatCluster;
@@ -159,6 +160,7 @@ class TwoHomesIT {
         Sites.run(Sites.router(2), "ip route add 247.67.0.0/20 via 192.168.1.10");
         node.run("nft", "table ip host { chain source { type nat hook postrouting priority 100; masquerade; }; }")
                 .orFail();
+        assertThat(SavedRuleset.assertLoadsAtBoot(node)).content().contains("fastdp-wireguard");
         assertThat(connects(pod.toString(), Sites.publicAddress(1), 6783)).isTrue();
         cluster.signal("STOP");
         try {

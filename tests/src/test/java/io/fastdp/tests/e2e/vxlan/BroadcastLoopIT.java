@@ -9,6 +9,7 @@ import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.SavedRuleset;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.RunsIn;
@@ -51,6 +52,7 @@ class BroadcastLoopIT {
             MulticastTraffic.assertEachOnce(pods);
 
             assertThat(relay.run("nft", "list " + table).orFail().output()).containsPattern("packets [1-9]");
+            assertThat(SavedRuleset.assertLoadsAtBoot(relay)).content().contains(table);
             assertThat(relay.run("nft", "delete " + table).errors()).contains("not permitted");
             cluster.agent(2).kill();
             Await.until(
