@@ -1,5 +1,6 @@
 package io.fastdp.agent.feature;
 
+import com.google.common.base.Suppliers;
 import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
@@ -17,12 +18,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Loads the {@link EspOffload} before the agent installs its first key. Encryption works without it. The
- * {@link OffloadGuard} also runs if another program has loaded the modules.
+ * {@link OffloadGuard} also runs if another program has loaded the modules, or if the kernel has them built in.
  */
 final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, EspOffloadReport> {
     private static final Logger LOG = LoggerFactory.getLogger(EspOffloadFeature.class);
@@ -76,15 +78,14 @@ final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, Esp
                         .filter(any -> settings.isOn());
                 return;
             }
-            OffloadGuard guard = context.parts()
-                    .add(new OffloadGuard(
-                            context.kernel(), context.config().mesh().vxlanPort()));
+            OffloadGuard guard = context.parts().add(new OffloadGuard(context.kernel()));
             if (settings.isOn()) {
                 report = Optional.of(load(guard));
                 LOG.info("The ESP offload is {}", report.orElseThrow().summary());
             }
+            Supplier<Boolean> mayBeBuiltIn = Suppliers.memoize(EspOffload::mayBeBuiltIn);
             node.programmer().every(AUDIT_INTERVAL, "the guard of the ESP offload", () -> {
-                if (guard.wasWritten() || EspOffload.isAnyLoaded()) {
+                if (guard.wasWritten() || EspOffload.isAnyLoaded() || mayBeBuiltIn.get()) {
                     guard.reconcile();
                 }
             });

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,12 +62,29 @@ public final class EspOffload {
 
     /** Whether the module is loaded or built in. Only the kernel's symbols show the latter, and reading them takes about 0.1 s. */
     public static boolean isPresent(IpVersion version) throws IOException {
-        if (KernelModules.isLoaded(module(version))) {
+        return KernelModules.isLoaded(module(version)) || hasSymbolOf(version);
+    }
+
+    /** Whether the kernel has the offload of either IP version, or its symbols cannot be read to rule that out. */
+    public static boolean mayBeBuiltIn() {
+        try {
+            return hasSymbolOf(IpVersion.values());
+        } catch (IOException e) {
+            LOG.debug(
+                    "Assuming that the kernel has the ESP offload, since {} is unreadable: {}",
+                    SYMBOLS,
+                    e.getMessage());
             return true;
         }
-        String symbol = " esp" + version.number() + "_gro_receive";
+    }
+
+    private static boolean hasSymbolOf(IpVersion... versions) throws IOException {
+        List<String> wanted = Stream.of(versions)
+                .map(each -> " esp" + each.number() + "_gro_receive")
+                .toList();
         try (Stream<String> symbols = Files.lines(SYMBOLS)) {
-            return symbols.anyMatch(line -> line.contains(symbol));
+            return symbols.anyMatch(
+                    line -> line.contains(" esp") && wanted.stream().anyMatch(line::contains));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

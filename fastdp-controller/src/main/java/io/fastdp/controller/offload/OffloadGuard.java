@@ -24,7 +24,6 @@ public final class OffloadGuard implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(OffloadGuard.class);
 
     private final NetlinkKernel kernel;
-    private final int vxlanPort;
     private final ManagedTable table;
 
     /** Null while the table is not known to match the links. */
@@ -33,9 +32,8 @@ public final class OffloadGuard implements Closeable {
     private boolean wasWritten;
     private boolean isClosed;
 
-    public OffloadGuard(NetlinkKernel kernel, int vxlanPort) {
+    public OffloadGuard(NetlinkKernel kernel) {
         this.kernel = kernel;
-        this.vxlanPort = vxlanPort;
         this.table = new ManagedTable(kernel, AgentTable.OFFLOAD, NftFamily.NETDEV);
     }
 
@@ -69,7 +67,7 @@ public final class OffloadGuard implements Closeable {
     private void write() throws NetlinkException {
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             List<Link> links = route.links().list();
-            table.write(new OffloadRules(links, vxlanPort)
+            table.write(new OffloadRules(links)
                     .guarding(links.stream().filter(OffloadGuard::mayDoGro).toList()));
         }
     }

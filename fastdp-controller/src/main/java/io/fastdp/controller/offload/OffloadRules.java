@@ -10,10 +10,8 @@ import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.util.ArrayList;
@@ -27,17 +25,17 @@ import java.util.stream.Stream;
  * Builds the table {@code netdev fastdp-offload}. Pure.
  *
  * <p>GRO decrypts an ESP packet whatever its destination MAC address is. A guest that shares the host's card, through a bridge
- * or a macvlan, could otherwise claim the host's IP address by ARP, and would receive the peers' frames in cleartext.
+ * or a macvlan, could otherwise claim the host's IP address by ARP, and would receive the packets of all the host's IPsec connections in
+ * cleartext. A container could do the same in the agent's tunnels.
  *
  * <pre>
- * chain DEVICE-INDEX  to the device's own MAC address, or to that of a host interface above it → accept
- *                     decrypted, and to the VXLAN port → count and drop
+ * chain DEVICE-INDEX  to the device's own MAC address, or not decrypted → accept
+ *                     to the MAC address of a host interface above the device → accept; count and drop
  * </pre>
  */
 final class OffloadRules {
     private static final String REFUSED = "refused";
     private static final String OPENVSWITCH = "openvswitch";
-    private static final int UDP = 17;
     private static final int PACKET_HOST = 0;
 
     private final Map<LinkIndex, Link> links;
@@ -45,28 +43,21 @@ final class OffloadRules {
     /** Connects each link with its master, and with its parent or other end. */
     private final SetMultimap<LinkIndex, LinkIndex> adjacent = HashMultimap.create();
 
-    private final NftRule refusal;
-
     /** The index is part of the name, because only some kernels apply a chain to a later device of the same name. */
-    private record DeviceChain(String device, LinkIndex index, List<NftRule> rules) implements TableContent.Chain {
+    private record DeviceChain(String device, LinkIndex index, List<NftRule> rules) implements TableContent.OnDevice {
         @Override
         public String chainName() {
             return device + "-" + index.value();
         }
 
         @Override
-        public NftChange addTo(TableChanges table) {
-            return HookPriority.OFFLOAD.addDeviceChain(table, chainName(), device);
+        public HookPriority hook() {
+            return HookPriority.OFFLOAD;
         }
     }
 
-    OffloadRules(List<Link> all, int vxlanPort) {
+    OffloadRules(List<Link> all) {
         links = Maps.uniqueIndex(all, Link::index);
-        refusal = NftRule.builder()
-                .is(PacketField.DECRYPTED, FieldValue.u8(1))
-                .destinationPort(UDP, vxlanPort)
-                .count(REFUSED)
-                .drop();
         for (Link link : all) {
             Optional<LinkIndex> parent = link.details()
                     .peer()
@@ -87,23 +78,21 @@ final class OffloadRules {
 
     private List<NftRule> rulesOf(Link device) {
         List<NftRule> rules = new ArrayList<>();
-        // The node's own ESP never arrives inside one of its tunnels.
-        if (!DeviceNames.isTunnel(device) && !DeviceNames.isVxlan(device.name())) {
-            // openvswitch does not deliver frames for a port's own address to the host.
-            if (device.master()
-                    .map(links::get)
-                    .filter(master -> master.isOfKind(OPENVSWITCH))
-                    .isEmpty()) {
-                rules.add(NftRule.builder()
-                        .is(PacketField.PACKET_TYPE, FieldValue.u8(PACKET_HOST))
-                        .accept());
-            }
-            hostAddresses(device)
-                    .forEach(mac -> rules.add(NftRule.builder()
-                            .is(PacketField.DESTINATION_MAC, FieldValue.mac(mac))
-                            .accept()));
+        // openvswitch does not deliver frames for a port's own address to the host.
+        if (device.master()
+                .map(links::get)
+                .filter(master -> master.isOfKind(OPENVSWITCH))
+                .isEmpty()) {
+            rules.add(NftRule.builder()
+                    .is(PacketField.PACKET_TYPE, FieldValue.u8(PACKET_HOST))
+                    .accept());
         }
-        rules.add(refusal);
+        rules.add(NftRule.builder().is(PacketField.DECRYPTED, FieldValue.u8(0)).accept());
+        hostAddresses(device)
+                .forEach(mac -> rules.add(NftRule.builder()
+                        .is(PacketField.DESTINATION_MAC, FieldValue.mac(mac))
+                        .accept()));
+        rules.add(NftRule.builder().count(REFUSED).drop());
         return rules;
     }
 
@@ -122,12 +111,12 @@ final class OffloadRules {
                 .toList();
     }
 
-    /** A macvtap belongs to a virtual machine, and a container's macvlan is down until it has left the host. */
+    /** A macvtap belongs to a virtual machine, and a container's macvlan is down until it has left the host. The agent's links only carry frames for others. */
     private boolean isHostInterface(Link link) {
         boolean isPort = link.master()
                 .map(links::get)
                 .filter(master -> !master.isOfKind("vrf"))
                 .isPresent();
-        return link.isUp() && !isPort && !link.mac().isZero() && !link.isOfKind("macvtap");
+        return link.isUp() && !isPort && !link.mac().isZero() && !link.isOfKind("macvtap") && !DeviceNames.isOurs(link);
     }
 }

@@ -12,6 +12,7 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
+import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
@@ -294,6 +295,90 @@ class EspOffloadIT {
                 assertThat(wire.take()).isEmpty();
                 return isDropped;
             });
+        }
+    }
+
+    /** The agent has no flag for the offload, and the kernel's symbols show it although no module is loaded. */
+    @Test
+    @Thorough
+    void offloadThatIsBuiltIntoTheKernelIsGuarded() throws IOException {
+        try (Lab lab = Lab.open()) {
+            lab.enableGro(lab.node(1));
+            Path symbols = Files.writeString(
+                    lab.directory("kernel").resolve("kallsyms"), "0000000000000000 t esp4_gro_receive\n");
+            Lab.shell("mount --bind " + symbols + " /proc/kallsyms").orFail();
+            try {
+                Agent agent = lab.node(1).launch(List.of(), SharedPair.PASSWORD, FLAG + "=false");
+
+                Await.until(
+                        "the guard",
+                        Lab.COMMAND_LIMIT,
+                        agent::log,
+                        () -> lab.node(1)
+                                .run("nft", "list table netdev fastdp-offload")
+                                .output()
+                                .contains("\"eth0\""));
+            } finally {
+                Lab.shell("umount /proc/kallsyms").orFail();
+            }
+        }
+    }
+
+    /** Another VPN's tunnel ends on a bridge, whose port is named like the agent's VXLAN devices. */
+    @Test
+    @Thorough
+    void otherVpnReachesTheHostButNotItsGuest() {
+        try (Lab lab = Lab.open()) {
+            Node peer = lab.node(1);
+            Node host = lab.node(2);
+            lab.enableGro(host);
+            Uplink.BRIDGE.create(host);
+            Lab.ipIn(
+                    host.name(),
+                    "link set up0 address 02:00:00:00:00:77",
+                    "link set eth0 down",
+                    "link set eth0 name vxlan-card up");
+            TestPod guest = TestPod.create(lab, "guest", "172.17.0.66/16");
+            String mac = "02:00:00:00:00:66";
+            Lab.ip(
+                    "-n %s link add port master up0 up type veth peer name ethwe address %s netns guest",
+                    host.name(), mac);
+            Lab.ip("-n guest link set ethwe up");
+            Agent agent = host.launch(List.of(), SharedPair.PASSWORD, FLAG);
+            agent.awaitReady();
+            agent.kill();
+            host.run("nft", "delete table ip fastdp-ipsec").orFail();
+            String ends = "src %s dst %s".formatted(peer.address(), host.address());
+            String state = "xfrm state add %s proto esp spi 7 mode tunnel aead rfc4106(gcm(aes)) 0x%s 128"
+                    .formatted(ends, "ab".repeat(20));
+            String policy = "xfrm policy add %s proto icmp dir %s tmpl %1$s proto esp mode tunnel";
+            Lab.ipIn(peer.name(), state, policy.formatted(ends, "out"));
+            Lab.ipIn(host.name(), state, policy.formatted(ends, "in"));
+            String[] ping = {"ping", "-c1", "-W2", host.address()};
+            Await.until(
+                    "the VPN",
+                    Lab.COMMAND_LIMIT,
+                    agent::log,
+                    () -> peer.run(ping).succeeded());
+
+            peer.run("ip", "neighbour", "replace", host.address(), "lladdr", mac, "dev", "eth0")
+                    .orFail();
+            RunningCommand capture = guest.start("capture", "tcpdump", "-nl", "-i", "ethwe", "icmp");
+            Await.until(
+                    "the capture",
+                    Lab.COMMAND_LIMIT,
+                    capture::errors,
+                    () -> capture.errors().contains("listening on"));
+            assertThat(peer.run(ping).succeeded()).isFalse();
+            assertThat(capture.output()).isBlank();
+
+            host.run("nft", "delete table netdev fastdp-offload").orFail();
+            peer.run(ping);
+            Await.until(
+                    "a decrypted packet without the table",
+                    Lab.COMMAND_LIMIT,
+                    capture::errors,
+                    () -> capture.output().contains("echo request"));
         }
     }
 
