@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the nftables tables {@code ip fastdp-ipsec} and {@code ip6 fastdp-ipsec} on a node with a password. They drop
- * the frames that have escaped the IPsec policies, and shield encrypted traffic from the host's NAT rules (ADR 21). They
- * stay when the agent stops. Confined to one thread at a time.
+ * the frames that have escaped the IPsec policies, and shield encrypted traffic from the host's NAT rules (ADR 21). On a
+ * kernel without IPsec, they also refuse incoming cleartext. They stay when the agent stops. Confined to one thread at a time.
  */
 final class CleartextGuard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CleartextGuard.class);
@@ -54,6 +54,7 @@ final class CleartextGuard implements AutoCloseable {
     private enum Support {
         ALL,
         FILTER,
+        WITHOUT_IPSEC,
         NONE
     }
 
@@ -62,6 +63,16 @@ final class CleartextGuard implements AutoCloseable {
         this.installed = installed;
         this.translations = new EspTranslations(kernel);
         this.tables = List.of(new Table(kernel, IpVersion.IPV4), new Table(kernel, IpVersion.IPV6));
+    }
+
+    /** Makes the tables refuse incoming cleartext in place of IPsec policies. Call it before the first plan. */
+    void replaceIpsec() {
+        tables.forEach(table -> table.support = Support.WITHOUT_IPSEC);
+    }
+
+    /** Whether a table is needed, but the kernel cannot have it. */
+    boolean isUnsupported() {
+        return plan.isPresent() && tables.stream().anyMatch(table -> table.support == Support.NONE);
     }
 
     /**
@@ -170,7 +181,12 @@ final class CleartextGuard implements AutoCloseable {
             removed = false;
             while (support != Support.NONE) {
                 try {
-                    managed.write(support == Support.ALL ? rules.with(esp) : rules.withoutNat());
+                    managed.write(
+                            switch (support) {
+                                case ALL -> rules.with(esp);
+                                case FILTER -> rules.withoutNat();
+                                case WITHOUT_IPSEC, NONE -> rules.withoutIpsec();
+                            });
                     written = content;
                     return;
                 } catch (NetlinkException e) {
@@ -184,7 +200,10 @@ final class CleartextGuard implements AutoCloseable {
         }
 
         private void degrade(NetlinkException refusal) {
-            if (support == Support.ALL) {
+            if (support == Support.WITHOUT_IPSEC) {
+                support = Support.NONE;
+                LOG.info("The kernel has no IPsec, and refuses the table {}: {}", this, refusal.getMessage());
+            } else if (support == Support.ALL) {
                 support = Support.FILTER;
                 LOG.info(
                         "A NAT rule of this host that matches VXLAN will move encrypted traffic to sleeve, since the"

@@ -19,7 +19,6 @@ import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.netlink.xfrm.Network;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +39,13 @@ import java.util.function.Supplier;
  * chain cleartext     to lo, vethwe-wg or a trusted subnet → accept; count and drop
  * </pre>
  *
+ * <p>On a kernel without IPsec, no policy refuses incoming cleartext, so these chains replace {@code forward}:
+ *
+ * <pre>
+ * chain input         udp to port 6784 → goto senders
+ * chain senders       from a trusted subnet → accept; count and drop
+ * </pre>
+ *
  * <p>Four NAT chains precede those of the host. They bind protected VXLAN to its own addresses, and ESP to those that
  * {@link EspTranslations} has found. The kernel consults no further NAT chain for a connection that is bound.
  */
@@ -52,6 +58,8 @@ final class CleartextRules {
     private static final String ICMP_CHAIN = "icmp-packets";
     private static final String CLEARTEXT = "cleartext";
     private static final String REFUSED = "refused";
+    private static final String SENDERS = "senders";
+    private static final String FORGED = "forged";
     private static final int UDP = 17;
     private static final int ICMP_HEADER = 8;
 
@@ -77,6 +85,26 @@ final class CleartextRules {
     /** The filter alone, for a kernel whose nftables has no NAT or no access to conntrack. */
     TableContent withoutNat() {
         return filter(List.of(PacketField.DESTINATION_PORT));
+    }
+
+    /** The table for a kernel without IPsec, which may refuse the rules that ask whether a packet is encrypted. */
+    TableContent withoutIpsec() {
+        List<NftRule> senders = new ArrayList<>();
+        trusted()
+                .forEach(
+                        prefix -> senders.add(NftRule.builder().sourceIn(prefix).accept()));
+        senders.add(NftRule.builder().count(FORGED).drop());
+        List<NftRule> input = new ArrayList<>();
+        plan.udpPorts()
+                .forEach(port ->
+                        input.add(NftRule.builder().destinationPort(UDP, port).goTo(SENDERS)));
+        if (version == IpVersion.IPV6) {
+            input.addAll(SenderFilter.fragmentRules(FORGED));
+        }
+        return output(List.of(), List.of(PacketField.DESTINATION_PORT))
+                .counter(FORGED)
+                .chain(NftChain.of(SENDERS), senders)
+                .chain(HookPriority.CLEARTEXT.chain(NftHook.INPUT), input);
     }
 
     /** The whole table. Translations of the other IP version are ignored. */
@@ -141,8 +169,16 @@ final class CleartextRules {
     }
 
     private TableContent filter(List<PacketField> portFields) {
-        List<NftRule> udp = new ArrayList<>();
-        udp.add(NftRule.builder().is(PacketField.IPSEC_ROUTE, YES).accept());
+        return output(List.of(NftRule.builder().is(PacketField.IPSEC_ROUTE, YES).accept()), portFields)
+                // The ESP offload decrypts packets before routing, even those for an address that the host has lost.
+                .chain(
+                        FORWARD,
+                        List.of(protocol(UDP).is(PacketField.DECRYPTED, YES).goTo(UDP_CHAIN)));
+    }
+
+    /** @param exceptions rules that accept UDP packets before their port is checked */
+    private TableContent output(List<NftRule> exceptions, List<PacketField> portFields) {
+        List<NftRule> udp = new ArrayList<>(exceptions);
         List<NftRule> icmp = new ArrayList<>();
         for (int port : plan.udpPorts()) {
             for (PacketField field : portFields) {
@@ -158,10 +194,6 @@ final class CleartextRules {
                 .chain(NftChain.of(CLEARTEXT), cleartextRules())
                 .chain(NftChain.of(UDP_CHAIN), udp)
                 .chain(NftChain.of(ICMP_CHAIN), icmp)
-                // The ESP offload decrypts packets before routing, even those for an address that the host has lost.
-                .chain(
-                        FORWARD,
-                        List.of(protocol(UDP).is(PacketField.DECRYPTED, YES).goTo(UDP_CHAIN)))
                 .chain(
                         OUTPUT,
                         List.of(
@@ -197,14 +229,18 @@ final class CleartextRules {
         List<NftRule> rules = new ArrayList<>();
         rules.add(NftRule.builder().outgoingIs("lo").accept());
         rules.add(NftRule.builder().outgoingIs(DeviceNames.WIREGUARD).accept());
-        for (Network trusted : plan.trusted()) {
-            if (IpVersion.of(trusted.first()) == version) {
-                IpPrefix prefix = new IpPrefix(trusted.first(), trusted.prefixLength());
-                rules.add(NftRule.builder().destinationIn(prefix).accept());
-            }
-        }
+        trusted()
+                .forEach(prefix ->
+                        rules.add(NftRule.builder().destinationIn(prefix).accept()));
         rules.add(NftRule.builder().count(REFUSED).drop());
         return rules;
+    }
+
+    private List<IpPrefix> trusted() {
+        return plan.trusted().stream()
+                .filter(each -> IpVersion.of(each.first()) == version)
+                .map(each -> new IpPrefix(each.first(), each.prefixLength()))
+                .toList();
     }
 
     private List<NftRule> natRules(NftHook hook) {

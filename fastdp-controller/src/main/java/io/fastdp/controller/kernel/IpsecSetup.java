@@ -107,10 +107,8 @@ public final class IpsecSetup {
             if (mesh.password().isPresent() && !ports.vxlan().isEmpty()) {
                 LOG.warn(
                         "This kernel cannot encrypt frames ({}); they go over sleeve, except to peers in"
-                                + " --trusted-subnets, which turns encryption off. Only your firewall keeps other hosts out of"
-                                + " UDP port {}",
-                        e.getMessage(),
-                        mesh.vxlanPort());
+                                + " --trusted-subnets, which turns encryption off",
+                        e.getMessage());
             }
             return Optional.empty();
         }

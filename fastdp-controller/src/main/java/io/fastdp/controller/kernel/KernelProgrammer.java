@@ -135,7 +135,9 @@ public final class KernelProgrammer implements AutoCloseable {
      * @param ipsec absent if the kernel has none
      */
     public void start(Optional<InstalledIpsec> ipsec) {
-        ipsec.ifPresent(it -> encryption = new IpsecReconciler(it, events, () -> Duration.ofNanos(System.nanoTime())));
+        ipsec.ifPresentOrElse(
+                it -> encryption = new IpsecReconciler(it, events, () -> Duration.ofNanos(System.nanoTime())),
+                guard::replaceIpsec);
         later(ADOPTION_GRACE, "end of adoption", tables::endAdoption);
         every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
         every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
@@ -385,11 +387,15 @@ public final class KernelProgrammer implements AutoCloseable {
         if (!filtered && (encryption == null || encryption.hasAllPolicies())) {
             guarded("sender filter", senders::remove);
         }
-        if (!filtered && encryption == null && plan.senders().isPresent()) {
+        if (!filtered
+                && encryption == null
+                && (plan.guard().isPresent()
+                        ? guard.isUnsupported()
+                        : plan.senders().isPresent())) {
             problems.report(
                     "senders",
                     ProblemCode.VXLAN_UNFILTERED,
-                    "any host can send frames into this node's VXLAN devices: modprobe xfrm_user, then restart the agent");
+                    "any host can send frames into this node's VXLAN port: modprobe xfrm_user, then restart the agent");
         }
     }
 

@@ -121,7 +121,7 @@ final class SenderFilter implements AutoCloseable {
                     .drop());
         }
         if (family == NftFamily.IP6) {
-            rules.addAll(fragmentRules());
+            rules.addAll(fragmentRules(REFUSED));
         }
         return rules;
     }
@@ -131,14 +131,14 @@ final class SenderFilter implements AutoCloseable {
      * fragment that ends before it names its protocol would evade that check. RFC 8200, section 4.5, has hosts discard
      * it.
      */
-    private static List<NftRule> fragmentRules() {
+    static List<NftRule> fragmentRules(String counter) {
         return List.of(
                 NftRule.builder()
                         .isBetween(PacketField.PROTOCOL, FieldValue.u8(0), FieldValue.u8(255))
                         .accept(),
                 NftRule.builder()
                         .hasNoBit(PacketField.IPV6_FRAGMENT, FieldValue.be16(OFFSET_BITS))
-                        .count(REFUSED)
+                        .count(counter)
                         .drop());
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
+import io.fastdp.controller.forwarding.plan.CleartextGuardPlan;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetlinkException;
@@ -16,6 +18,7 @@ import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.netlink.xfrm.Network;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -24,7 +27,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Scanner;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -147,6 +152,25 @@ class SenderFilterKernelTest {
 
                 assertThat(received(PORT, split)).containsExactly(NEIGHBOUR6);
             }
+        });
+    }
+
+    /** The guard's output chain lets the datagrams pass, because they leave through the loopback device. */
+    @Test
+    void withoutIpsecTheCleartextGuardAdmitsOnlyTrustedSubnetsEvenAfterItIsClosed() throws IOException {
+        ImmutableSet<Network> trusted = Stream.of(LAST, NEIGHBOUR, NEIGHBOUR6)
+                .map(each -> Network.of(InetAddresses.forString(each)))
+                .collect(ImmutableSet.toImmutableSet());
+        var plan = new CleartextGuardPlan(ImmutableSet.of(PORT), trusted, true, ImmutableSortedMap.of());
+        inside(kernel -> {
+            try (CleartextGuard guard = new CleartextGuard(kernel, Set::of)) {
+                guard.replaceIpsec();
+                guard.want(Optional.of(plan), Set.of());
+            }
+
+            assertThat(passing(PORT)).containsExactly(NEIGHBOUR, NEIGHBOUR6);
+            assertThat(passing(PORT + 1)).hasSize(4);
+            assertThat(received(PORT, () -> sendFragments(OTHER6, 1, 8))).isEmpty();
         });
     }
 
