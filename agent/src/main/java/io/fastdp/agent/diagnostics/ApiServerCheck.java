@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /** The {@code fastdp doctor} check that the Kubernetes API server answers the requests that the agent makes. It adds the {@link MembershipAdvice}. */
 public record ApiServerCheck(ApiServerConfig access) implements ExternalCheck {
@@ -48,10 +47,7 @@ public record ApiServerCheck(ApiServerConfig access) implements ExternalCheck {
         try {
             Set<String> nodes = api.nodes().names();
             PeerList list = api.peerList().map(StoredPeerList::peerList).orElse(PeerList.EMPTY);
-            return Stream.of(
-                            report.flatMap(MembershipAdvice::openMesh),
-                            report.flatMap(it -> MembershipAdvice.strangers(it, nodes, list)))
-                    .flatMap(Optional::stream)
+            return report.flatMap(it -> MembershipAdvice.strangers(it, nodes, list)).stream()
                     .toList();
         } catch (ApiException e) {
             if (BUSY.contains(e.status()) || hasTimedOut(e)) {

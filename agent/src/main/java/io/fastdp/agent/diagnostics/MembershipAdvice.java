@@ -12,19 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Notes who can be, or is, in the mesh of a Kubernetes cluster besides its nodes. Both may be intended, so neither is a fault. */
+/** Notes who is in the mesh of a Kubernetes cluster besides its nodes. That may be intended, so it is no fault. */
 final class MembershipAdvice {
     private static final int NAMED = 5;
 
     private MembershipAdvice() {}
-
-    static Optional<Finding> openMesh(AgentReport report) {
-        return Optional.of(Finding.note(
-                        "the mesh has no password, so any host or pod that reaches a node's TCP port "
-                                + report.router().portOrDefault() + " can join it, reach the pods and take addresses",
-                        "give the agents a password, as docs/operate/password.md#restart-with-another-password shows"))
-                .filter(note -> report.lacksPassword());
-    }
 
     static Optional<Finding> strangers(AgentReport report, Set<String> nodes, PeerList list) {
         RouterReport router = report.router();

@@ -9,7 +9,6 @@ import io.fastdp.kubernetes.peers.PeerList;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -40,14 +39,5 @@ class MembershipAdviceTest {
                 .as(who)
                 .hasSize(isNamed ? 1 : 0)
                 .allMatch(each -> each.what().endsWith(": other(b) at 192.0.2.2"));
-    }
-
-    @Test
-    void notesOnlyAMeshWithoutAPassword() throws IOException {
-        assertThat(MembershipAdvice.openMesh(ReportReader.parse(REPORT.formatted(false))))
-                .map(Finding::severity)
-                .contains(Finding.Severity.NOTE);
-        assertThat(MembershipAdvice.openMesh(ReportReader.parse(REPORT.formatted(true))))
-                .isEmpty();
     }
 }

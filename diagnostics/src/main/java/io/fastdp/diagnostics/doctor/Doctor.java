@@ -33,7 +33,6 @@ import io.fastdp.diagnostics.doctor.reading.NodeReadings.Filter;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Host;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.HostFiles;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Service;
-import io.fastdp.diagnostics.doctor.reading.OpenMesh;
 import io.fastdp.diagnostics.doctor.reading.ServiceReader;
 import io.fastdp.diagnostics.doctor.reading.TunnelPacketReader;
 import io.fastdp.diagnostics.flooding.FloodSampler;
@@ -48,7 +47,6 @@ import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +102,7 @@ public final class Doctor {
     public NodeFindings diagnose(DoctorTimeout timeout) {
         NodeReadings readings = read(new DoctorScan(timeout, part -> {}), false);
         return new NodeFindings(
-                Checks.evaluate(readings), readings.unseen(), readings.load().late(), readings.openAddresses());
+                Checks.evaluate(readings), readings.unseen(), readings.load().late());
     }
 
     /**
@@ -141,7 +139,6 @@ public final class Doctor {
         List<String> directPeers = directPeers(scan, agentReader.firstReport(), parts.bridge());
         HostFiles onDisk = files(scan, files, parts.dbPrefix(), holders);
         List<Finding> external = external(scan, devices, agentReader.firstReport());
-        List<InetAddress> openAddresses = openAddresses(scan, agentReader.firstReport());
         scan.extendTo(countingSince.plus(MIN_SCAN));
         // The interface of a pod that is being attached is incomplete for a moment, and for longer on a busy host, so
         // anything that looks broken is read again.
@@ -176,7 +173,6 @@ public final class Doctor {
                 onDisk,
                 external,
                 cpuLoad,
-                openAddresses,
                 scan.unseen());
     }
 
@@ -273,12 +269,6 @@ public final class Doctor {
             found.addAll(scan.read(check.subject(), List.of(), () -> check.run(report, scan.partTimeout())));
         }
         return found;
-    }
-
-    private List<InetAddress> openAddresses(DoctorScan scan, Optional<AgentReport> report) {
-        return report.isEmpty()
-                ? List.of()
-                : scan.read("listening addresses", List.of(), () -> OpenMesh.read(kernel, report.get()));
     }
 
     private List<String> directPeers(DoctorScan scan, Optional<AgentReport> report, String bridge) {

@@ -8,7 +8,6 @@ import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.peer.PeerName;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,6 @@ public final class DoctorRpcHandler implements RpcHandler<DoctorRpcHandler.Reque
             List<Finding.Plain> findings,
             String version,
             List<String> notSeen,
-            List<InetAddress> openAddresses,
             Optional<Boolean> isolatesSubnets,
             Optional<Boolean> timedOut)
             implements JsonRecord {}
@@ -85,7 +83,6 @@ public final class DoctorRpcHandler implements RpcHandler<DoctorRpcHandler.Reque
                 findings,
                 ProgramVersion.text(),
                 result.unseen(),
-                result.openAddresses(),
                 Optional.of(isolatesSubnets),
                 Optional.of(result.isPartial()));
     }

@@ -32,12 +32,12 @@ class RpcKindTest {
                 "doctor",
                 "{}",
                 "{'findings':[{'severity':'error','what':'w','since':'2026-03-04T02:14:00Z','toDo':'t',"
-                        + "'evidence':['e'],'repair':[]}],'version':'0.4.0','notSeen':['n'],'openAddresses':['fd00::1']}");
+                        + "'evidence':['e'],'repair':[]}],'version':'0.4.0','notSeen':['n']}");
         assertFormat(
                 DoctorRpcHandler.KIND,
                 "doctor",
                 "{'within':50000}",
-                "{'findings':[],'version':'0.7.0','notSeen':['n'],'openAddresses':[],'timedOut':true}");
+                "{'findings':[],'version':'0.7.0','notSeen':['n'],'timedOut':true}");
         assertFormat(
                 LookupRpcHandler.KIND,
                 "lookup",

@@ -34,7 +34,6 @@ import io.fastdp.diagnostics.doctor.finding.ClusterFindings.Shared;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
-import io.fastdp.diagnostics.doctor.reading.OpenMesh;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ReportReader;
@@ -45,7 +44,6 @@ import io.fastdp.kubernetes.api.ApiServerConfig;
 import io.fastdp.kubernetes.api.PodNetworkStatus;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,8 +66,6 @@ public final class DoctorCommand {
     private static final int INCONCLUSIVE = 2;
     private static final int MAX_NAMES = 4;
     private static final int MAX_FINDINGS_PER_NODE = 100;
-    private static final String SET_A_PASSWORD = "create a password with 'fastdp new-password' and give it to every"
-            + " node (bootstrap-node --password-file, or WEAVE_PASSWORD from a Secret on Kubernetes)";
     private static final String CLEAR = "\r\033[K";
 
     private final Map<String, String> environment;
@@ -136,33 +132,7 @@ public final class DoctorCommand {
     }
 
     /** The result of one run. */
-    record Result(
-            List<Shared> findings,
-            DoctorCoverage coverage,
-            List<OpenNode> notes,
-            NodeVersions versions,
-            List<DoctorNote> advice) {}
-
-    /**
-     * A node that listens on public addresses without a password. It is printed as a note, and is not a fault.
-     *
-     * @param node the name of the node; empty for this one
-     */
-    record OpenNode(Optional<String> node, List<InetAddress> addresses) {
-        /** Returns empty if the other node names no such address. */
-        static Optional<OpenNode> of(RpcReply<Response> reply) {
-            List<InetAddress> addresses = reply.answer().openAddresses();
-            return addresses.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(new OpenNode(Optional.of(reply.node()), addresses));
-        }
-
-        OfNode toJson() {
-            return new OfNode(
-                    node,
-                    new DoctorNote(OpenMesh.describe(addresses), SET_A_PASSWORD, new DoctorNote.Addresses(addresses)));
-        }
-    }
+    record Result(List<Shared> findings, DoctorCoverage coverage, NodeVersions versions, List<DoctorNote> advice) {}
 
     private Result diagnose(Arguments options, DoctorTimeout timeout) {
         AgentClient client = new AgentClient(address);
@@ -173,7 +143,6 @@ public final class DoctorCommand {
                 : queryOtherNodes(new PeerRpcClient(client), node, timeout);
         ClusterFindings findings = new ClusterFindings();
         DoctorCoverage coverage = new DoctorCoverage();
-        List<OpenNode> notes = new ArrayList<>();
         NodeVersions versions = new NodeVersions();
         List<DoctorNote> advice = new ArrayList<>();
         FloodedTraffic flooded = FloodedTraffic.NONE;
@@ -189,9 +158,6 @@ public final class DoctorCommand {
                     .read(timeout, progress(options));
             Checks.evaluate(result).forEach(findings::add);
             coverage.addOwn(result.unseen(), result.load().late(), !result.isInconclusive());
-            if (!result.openAddresses().isEmpty()) {
-                notes.add(new OpenNode(Optional.empty(), result.openAddresses()));
-            }
             result.notes().forEach(note -> advice.add(new DoctorNote(note.what(), note.toDo())));
             InstalledSettings.warnings(
                             Path.of(options.option(Option.DOCTOR_ROOT).orElse("/")), environment, coverage::addUnseen)
@@ -207,13 +173,13 @@ public final class DoctorCommand {
             if (!replies.isDone()) {
                 progress(options).accept("other nodes");
             }
-            addRemoteFindings(replies, findings, coverage, notes, versions, isolating);
+            addRemoteFindings(replies, findings, coverage, versions, isolating);
         }
         advice.addAll(DoctorNote.ofIsolation(isolating));
         if (!versions.areAllOthersWeaveNet()) { // Weave Net neither filters nor announces its groups
             advice.addAll(DoctorNote.ofFloodedTraffic(flooded));
         }
-        return new Result(findings.list(), coverage, notes, versions, advice);
+        return new Result(findings.list(), coverage, versions, advice);
     }
 
     private static Future<List<RpcReply<Response>>> queryOtherNodes(
@@ -231,7 +197,6 @@ public final class DoctorCommand {
             Future<List<RpcReply<Response>>> replies,
             ClusterFindings findings,
             DoctorCoverage coverage,
-            List<OpenNode> notes,
             NodeVersions versions,
             ListMultimap<Boolean, String> isolating) {
         try {
@@ -241,7 +206,6 @@ public final class DoctorCommand {
                         .limit(MAX_FINDINGS_PER_NODE)
                         .flatMap(finding -> finding.toFinding().stream())
                         .forEach(finding -> findings.add(reply.node(), finding));
-                OpenNode.of(reply).ifPresent(notes::add);
                 versions.add(reply);
                 if (reply.refusal().isEmpty()) {
                     isolating.put(reply.answer().isolatesSubnets().orElse(false), reply.node());
@@ -295,38 +259,16 @@ public final class DoctorCommand {
         }
         if (json) {
             console.out()
-                    .println(json(
-                            result.findings(),
-                            result.coverage().unseen(),
-                            result.notes(),
-                            result.versions(),
-                            result.advice()));
+                    .println(json(result.findings(), result.coverage().unseen(), result.versions(), result.advice()));
             return;
         }
         result.findings().forEach(shared -> console.out().println(text(shared, Instant.now())));
         if (result.findings().isEmpty() && !result.coverage().isInconclusive()) {
             console.out().println(result.coverage().summary());
         }
-        console.out().print(text(result.notes()));
         console.out().print(result.versions().text(DoctorCommand::names));
         result.advice().forEach(note -> console.out().print(note.text()));
         result.coverage().unseen().forEach(line -> console.err().println("not seen: " + line));
-    }
-
-    /** All nodes of a mesh share the password, so the advice is printed once. */
-    static String text(List<OpenNode> notes) {
-        StringBuilder text = new StringBuilder();
-        for (OpenNode note : notes.subList(0, Math.min(MAX_NAMES, notes.size()))) {
-            text.append("note: ")
-                    .append(note.node().map(name -> name + ": ").orElse(""))
-                    .append(OpenMesh.describe(note.addresses()))
-                    .append('\n');
-        }
-        if (notes.size() > MAX_NAMES) {
-            text.append("note: the same applies to %d of the other nodes; --json lists them\n"
-                    .formatted(notes.size() - MAX_NAMES));
-        }
-        return notes.isEmpty() ? "" : text + "    fix: " + SET_A_PASSWORD + "\n";
     }
 
     static String text(Shared shared, Instant now) {
@@ -385,12 +327,7 @@ public final class DoctorCommand {
             List<String> notSeen,
             @JsonMember(omitEmpty = true) List<JsonRecord> notes) implements JsonRecord {}
 
-    static String json(
-            List<Shared> findings,
-            List<String> unseen,
-            List<OpenNode> notes,
-            NodeVersions versions,
-            List<DoctorNote> advice) {
+    static String json(List<Shared> findings, List<String> unseen, NodeVersions versions, List<DoctorNote> advice) {
         List<JsonRecord> all = new ArrayList<>();
         for (Shared shared : findings) {
             Finding.Plain finding = shared.finding().withoutMarkup();
@@ -400,7 +337,6 @@ public final class DoctorCommand {
             shared.others().forEach(node -> all.add(new OfNode(Optional.of(node), finding)));
         }
         List<JsonRecord> allNotes = new ArrayList<>();
-        notes.forEach(note -> allNotes.add(note.toJson()));
         versions.note().ifPresent(allNotes::add);
         allNotes.addAll(advice);
         return JsonWriter.compact(new Output(all, unseen, allNotes));

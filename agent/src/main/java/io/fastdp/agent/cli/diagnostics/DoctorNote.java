@@ -9,7 +9,6 @@ import io.fastdp.diagnostics.report.FloodReasonText;
 import io.fastdp.diagnostics.report.MulticastReport;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.multicast.group.FloodReason;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -26,8 +25,6 @@ import java.util.Optional;
 record DoctorNote(
         String what, String toDo, @JsonMember(inline = true) JsonRecord details) implements JsonRecord {
     private static final double MEGABIT = 1e6;
-
-    record Addresses(List<InetAddress> addresses) implements JsonRecord {}
 
     record Versions(Map<String, List<String>> versions) implements JsonRecord {}
 

@@ -17,7 +17,7 @@ public final class DiagnosticsHelp {
                     .text("If this node's agent is not running, the command checks only this node.")
                     .text("""
                             A line that starts with `note:` is advice, and does not change the exit status. You get one
-                            if a node listens on a public address without a password, if the nodes run different
+                            if this node has refused a host with an unknown address, if the nodes run different
                             versions, if this node could use `--direct-routing`, `--ebpf` or `--multicast-snooping`, if
                             `--ebpf` has no effect, or if nodes are sent all multicast groups despite snooping. With a
                             password, a note may also suggest `--esp-offload`.""")

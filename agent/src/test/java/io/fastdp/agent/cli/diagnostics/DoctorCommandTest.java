@@ -2,8 +2,6 @@ package io.fastdp.agent.cli.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.net.InetAddresses;
-import io.fastdp.agent.cli.diagnostics.DoctorCommand.OpenNode;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.config.ListenAddress;
@@ -22,7 +20,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +43,6 @@ class DoctorCommandTest {
         assertThat(DoctorCommand.json(
                         List.of(new Shared(FINDING, true, List.of())),
                         List.of("pods: run as root"),
-                        List.of(),
                         new NodeVersions(),
                         List.of()))
                 .isEqualTo(
@@ -65,7 +61,7 @@ class DoctorCommandTest {
         assertThat(DoctorCommand.text(findings.list().get(0), SINCE))
                 .startsWith("error: node02, node03, node04 and 4 more: x is wrong")
                 .endsWith("'fastdp doctor --fix' runs there: repair x");
-        assertThat(DoctorCommand.json(findings.list(), List.of(), List.of(), new NodeVersions(), List.of()))
+        assertThat(DoctorCommand.json(findings.list(), List.of(), new NodeVersions(), List.of()))
                 .startsWith("{\"findings\":[{\"node\":\"node02\",\"severity\":\"error\"");
     }
 
@@ -81,45 +77,12 @@ class DoctorCommandTest {
     }
 
     @Test
-    void anOpenMeshIsANoteWithOneFixForAllNodes() {
-        List<OpenNode> notes = new ArrayList<>();
-        notes.add(new OpenNode(Optional.empty(), List.of(InetAddresses.forString("11.0.0.1"))));
-        for (int node = 2; node < 7; node++) {
-            OpenNode.of(reply("node0" + node, "11.0.0." + node)).ifPresent(notes::add);
-        }
-
-        assertThat(DoctorCommand.text(notes).lines())
-                .satisfiesExactly(
-                        line -> assertThat(line)
-                                .startsWith("note: the mesh has no password")
-                                .contains("11.0.0.1:"),
-                        line -> assertThat(line).startsWith("note: node02: ").contains("11.0.0.2:"),
-                        line -> assertThat(line).startsWith("note: node03: "),
-                        line -> assertThat(line).startsWith("note: node04: "),
-                        line -> assertThat(line).contains("2 of the other nodes"),
-                        line -> assertThat(line).startsWith("    fix: ").contains("fastdp new-password"));
-        assertThat(DoctorCommand.json(List.of(), List.of(), notes, new NodeVersions(), List.of()))
-                .startsWith("{\"findings\":[],\"notSeen\":[],\"notes\":[{\"what\":")
-                .contains("{\"node\":\"node06\",", "\"addresses\":[\"11.0.0.6\"]");
-        assertThat(DoctorCommand.text(List.of())).isEmpty();
-    }
-
-    @Test
-    void aResponseWithoutValidAddressesGivesNoNote() {
-        assertThat(OpenNode.of(reply("node02", "\033[2J", "1.2.3", "fe80::1%x")))
-                .isEmpty();
-        assertThat(OpenNode.of(
-                        new RpcReply<>("released", "", Optional.empty(), false, Detail.NONE, response(Map.of()))))
-                .isEmpty();
-    }
-
-    @Test
     void possibleDirectRoutingIsANote() {
         DoctorNote note =
                 DoctorNote.ofDirectRouting(List.of("node02", "node03")).get(0);
 
         assertThat(note.text()).startsWith("note: 2 other nodes are on").contains("\n    fix: ", "--direct-routing");
-        assertThat(DoctorCommand.json(List.of(), List.of(), List.of(), new NodeVersions(), List.of(note)))
+        assertThat(DoctorCommand.json(List.of(), List.of(), new NodeVersions(), List.of(note)))
                 .startsWith("{\"findings\":[],\"notSeen\":[],\"notes\":[{\"what\":")
                 .endsWith("\"peers\":[\"node02\",\"node03\"]}]}");
         assertThat(DoctorNote.ofDirectRouting(List.of())).isEmpty();
@@ -181,9 +144,8 @@ class DoctorCommandTest {
         return () -> DoctorRpcHandler.KIND.readResponse(JsonField.root(members));
     }
 
-    private static RpcReply<DoctorRpcHandler.Response> reply(String node, String... addresses) {
-        return new RpcReply<>(
-                node, "", Optional.empty(), false, Detail.NONE, response(Map.of("openAddresses", List.of(addresses))));
+    private static RpcReply<DoctorRpcHandler.Response> reply(String node) {
+        return new RpcReply<>(node, "", Optional.empty(), false, Detail.NONE, response(Map.of()));
     }
 
     @Test

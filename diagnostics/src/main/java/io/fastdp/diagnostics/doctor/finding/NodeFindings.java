@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.doctor.finding;
 
-import java.net.InetAddress;
 import java.util.List;
 
 /**
@@ -9,15 +8,8 @@ import java.util.List;
  * @param findings the faults that were found, the most severe first
  * @param unseen what could not be examined, one line for each reason
  * @param isPartial whether something timed out, so that a fault may have been missed
- * @param openAddresses the public addresses on which the agent listens without a password, which is not a fault
  */
-public record NodeFindings(
-        List<Finding> findings, List<String> unseen, boolean isPartial, List<InetAddress> openAddresses) {
-    /** The result for a node that does not listen on a public address without a password. */
-    public NodeFindings(List<Finding> findings, List<String> unseen, boolean isPartial) {
-        this(findings, unseen, isPartial, List.of());
-    }
-
+public record NodeFindings(List<Finding> findings, List<String> unseen, boolean isPartial) {
     /** The result of an examination in which nothing timed out. */
     public NodeFindings(List<Finding> findings, List<String> unseen) {
         this(findings, unseen, false);

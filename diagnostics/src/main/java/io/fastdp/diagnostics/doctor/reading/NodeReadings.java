@@ -47,7 +47,6 @@ import java.util.stream.Collectors;
  * @param files the state of the agent's disk and of the CNI configuration
  * @param external the findings of the {@link ExternalCheck}s
  * @param load the CPU load
- * @param openAddresses the public addresses on which the agent listens without a password; see {@link OpenMesh}
  * @param unseen the parts that could not be read, one line per reason
  */
 public record NodeReadings(
@@ -64,7 +63,6 @@ public record NodeReadings(
         HostFiles files,
         List<Finding> external,
         CpuLoad load,
-        List<InetAddress> openAddresses,
         List<String> unseen) {
 
     /**

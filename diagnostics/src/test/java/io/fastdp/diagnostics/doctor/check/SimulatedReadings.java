@@ -231,7 +231,6 @@ public final class SimulatedReadings {
                 files,
                 external,
                 load,
-                List.of(),
                 List.of());
     }
 

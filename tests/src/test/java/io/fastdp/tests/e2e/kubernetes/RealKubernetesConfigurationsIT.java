@@ -3,6 +3,7 @@ package io.fastdp.tests.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -79,12 +80,18 @@ class RealKubernetesConfigurationsIT {
     private void assertThatTheDoctorNamesAStranger() {
         Node node = lab.node(3);
         Agent stranger = node.launch(List.of(lab.node(1)), "--password=");
+        String command = "`fastdp connect " + node.address() + "`";
+        Await.until(
+                "the refusal",
+                Lab.COMMAND_LIMIT,
+                stranger::log,
+                () -> lab.node(1).fastdp("status").output().contains(command));
+        assertThat(stranger.connections()).doesNotContain("established");
+        lab.node(1).fastdp("connect", node.address()).orFail();
         stranger.awaitEstablished("fastdp", 2);
 
         assertThat(fastdp("doctor --local --timeout=2m"))
-                .contains(
-                        "note: the mesh has no password",
-                        "no Node of this cluster: " + node.peerName() + "(node03) at " + node.address() + "\n");
+                .contains("no Node of this cluster: " + node.peerName() + "(node03) at " + node.address() + "\n");
         stranger.kill();
     }
 
