@@ -76,9 +76,7 @@ final class SimulatedAgentPair implements AutoCloseable {
                 "--restrict-api=false", // Any user may run the tests.
                 "--ipalloc-range=10.32.0.0/12",
                 "--log-level=fatal"));
-        if (node == 1) {
-            flags.add(network + 2 + ":" + MESH_PORT);
-        }
+        flags.add(node == 1 ? network + 2 + ":" + MESH_PORT : "--admit=" + network + 1);
         int status = new LaunchCommand(Map.of(), System.out, System.err, config -> {
                     try {
                         agents.add(AgentLifecycle.start(config, nodes.get(node - 1)));

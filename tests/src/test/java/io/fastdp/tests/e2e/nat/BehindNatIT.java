@@ -22,6 +22,9 @@ import org.junit.jupiter.api.Test;
 @RunsIn(Configuration.VXLAN)
 @Smoke
 class BehindNatIT {
+    private static final String ROUTERS = "--admit=198.18.0.0/16";
+    private static final String ROUTERS_AND_LAN = ROUTERS + ",192.168.1.0/24";
+
     @BeforeAll
     static void requireNat() {
         Assumptions.assumeTrue(Lab.shell("unshare -n nft add table inet probe").succeeded(), "needs nftables for inet");
@@ -35,7 +38,7 @@ class BehindNatIT {
             cluster.sites().housemate(3, 2);
             RouterCapture capture = RouterCapture.start(cluster.lab(), Sites.router(2));
             for (int number = 1; number <= 3; number++) {
-                cluster.launch(number);
+                cluster.launch(number, ROUTERS_AND_LAN);
             }
 
             cluster.awaitLine(2, 3, "192.168.1.11:\\d+ +established fastdp");
@@ -68,7 +71,7 @@ class BehindNatIT {
             cluster.sites().home(2, Router.STRICT);
             cluster.sites().housemate(3, 2);
             for (int number = 1; number <= 3; number++) {
-                cluster.launch(number, "--no-discovery");
+                cluster.launch(number, ROUTERS_AND_LAN, "--no-discovery");
             }
 
             cluster.pod(2).awaitPing(cluster.pod(3), cluster::describe);
@@ -77,6 +80,29 @@ class BehindNatIT {
             assertThat(cluster.line(2, 3)).isEmpty();
             assertThat(cluster.agent(2).metric("fastdp_peers_reached{path=\"relayed\"}"))
                     .isOne();
+        }
+    }
+
+    @Test
+    @Thorough
+    void nodeDialsNoLanAddressThatOnlyItsOwnerClaims() {
+        try (NatCluster cluster = new NatCluster()) {
+            cluster.sites().publicNode(1, false);
+            cluster.sites().home(2, Router.STRICT);
+            cluster.sites().housemate(3, 2);
+            cluster.launch(1, ROUTERS);
+            cluster.launch(2);
+            cluster.launch(3, ROUTERS_AND_LAN);
+
+            cluster.pod(2).awaitPing(cluster.pod(3), cluster::describe);
+            Await.until(
+                    "the refusal",
+                    Lab.COMMAND_LIMIT,
+                    cluster::describe,
+                    () -> cluster.agent(2).log().contains("refused a connection from 192.168.1.11"));
+
+            assertThat(cluster.agent(2).log()).doesNotContain("->[192.168.1.11:6783] attempting connection");
+            assertThat(cluster.line(2, 3)).isEmpty();
         }
     }
 
