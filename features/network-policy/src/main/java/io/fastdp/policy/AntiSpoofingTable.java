@@ -49,10 +49,10 @@ record AntiSpoofingTable(CompilerSettings settings) {
     /** Begins the names of the ports that lead to other nodes. No container's port has the hyphen. */
     private static final String AGENT_PORTS = "vethwe-";
 
-    private static final String PODS = "pods";
-    private static final String ISOLATED = "isolated";
-    private static final String LIMITED = "limited";
-    private static final String SOURCES = "sources";
+    private static final String PODS = "pod-links";
+    private static final String ISOLATED = "isolated-links";
+    private static final String LIMITED = "limited-links";
+    private static final String SOURCES = "link-sources";
     private static final String UNROUTED = "unrouted6";
     private static final String FROM_POD = "from-pod";
     private static final String BETWEEN = "between-pods";
@@ -94,7 +94,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
 
     private static SetSpec links(String name, Collection<AttachedContainer> of) {
         List<FieldValue> links =
-                of.stream().map(each -> FieldValue.u32(each.link())).toList();
+                of.stream().map(each -> Field.INCOMING_LINK.value(each.link())).toList();
         return SetSpec.of(name, links, FieldType.INTERFACE_INDEX);
     }
 
@@ -103,7 +103,8 @@ record AntiSpoofingTable(CompilerSettings settings) {
         List<FieldValue> keys = pods.stream()
                 .flatMap(pod -> pod.addresses().stream()
                         .filter(address -> IpVersion.of(address) == family)
-                        .map(address -> FieldValue.joined(FieldValue.u32(pod.link()), FieldValue.address(address))))
+                        .map(address ->
+                                FieldValue.joined(Field.INCOMING_LINK.value(pod.link()), FieldValue.address(address))))
                 .toList();
         return SetSpec.of(SOURCES + family.number(), keys, FieldType.INTERFACE_INDEX, FieldType.address(family));
     }

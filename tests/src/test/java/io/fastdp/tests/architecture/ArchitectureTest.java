@@ -12,6 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.nft.PacketField;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -50,6 +51,21 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("jnr..", "com.kenai.jffi..")
+                .check(PROGRAM);
+    }
+
+    /** A saved ruleset would name the interfaces, and fail to load at boot. The firewall's rule compares the index with 0. */
+    @ParameterizedTest
+    @ValueSource(strings = {"INCOMING_INDEX", "OUTGOING_INDEX"})
+    void nftablesRulesUseNoPlainInterfaceIndex(String field) {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.fastdp.netlink..")
+                .and()
+                .doNotHaveFullyQualifiedName("io.fastdp.firewall.nftables.NftablesEncoder")
+                .should()
+                .accessField(PacketField.class, field)
+                .because("PacketField.INCOMING_LINK and OUTGOING_LINK replace it (ADR 83)")
                 .check(PROGRAM);
     }
 

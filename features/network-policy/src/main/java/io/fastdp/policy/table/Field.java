@@ -4,6 +4,7 @@ import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.PacketField;
+import io.fastdp.netlink.route.LinkIndex;
 
 /**
  * A packet header field, or an item of packet metadata, that the nftables rules of policies match on. A match on a
@@ -52,9 +53,9 @@ public enum Field {
     DESTINATION_TYPE(FieldType.MARK, PacketField.DESTINATION_TYPE),
     /** The first octet of the MAC address that a frame is for; its lowest bit is set for multicast and broadcast. */
     FRAME_DESTINATION_BEGIN(FieldType.PROTOCOL, PacketField.link(0, 1)),
-    /** The interface index; on a bridge, that of the port. */
-    INCOMING_LINK(FieldType.INTERFACE_INDEX, PacketField.INCOMING_INDEX),
-    OUTGOING_LINK(FieldType.INTERFACE_INDEX, PacketField.OUTGOING_INDEX);
+    /** The interface; on a bridge, the port. Only {@link #value} gives the right value for an index. */
+    INCOMING_LINK(FieldType.INTERFACE_INDEX, PacketField.INCOMING_LINK),
+    OUTGOING_LINK(FieldType.INTERFACE_INDEX, PacketField.OUTGOING_LINK);
 
     public static final int INVALID = 1;
     public static final int ESTABLISHED = 2;
@@ -119,7 +120,8 @@ public enum Field {
         return switch (type.length()) {
             case 1 -> FieldValue.u8(number);
             case 2 -> FieldValue.be16(number);
-            default -> FieldValue.u32(number);
+            default ->
+                type == FieldType.INTERFACE_INDEX ? FieldValue.link(new LinkIndex(number)) : FieldValue.u32(number);
         };
     }
 }

@@ -17,6 +17,7 @@ import io.fastdp.tests.lab.GuardHooks;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
+import io.fastdp.tests.lab.SavedRuleset;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.run.Need;
@@ -95,6 +96,16 @@ class SourceGuardLifecycleIT {
                             "-ec",
                             "saved=$(" + GuardedCluster.LIST + "); nft flush ruleset; echo \"$saved\" | nft -f -")
                     .orFail();
+            // On older kernels, only an agent can return the saved chains to their ports.
+            if (SavedRuleset.hasChainOnLoopback(net.cluster.node(1))) {
+                net.cluster.relaunch(1).awaitReady();
+                GuardHooks.awaitIngress(net.cluster.node(1));
+                Await.until(
+                        "chains on the ports",
+                        Lab.COMMAND_LIMIT,
+                        net.cluster::logs,
+                        () -> !SavedRuleset.hasChainOnLoopback(net.cluster.node(1)));
+            }
 
             net.assertVictimKeepsItsTraffic();
         }
