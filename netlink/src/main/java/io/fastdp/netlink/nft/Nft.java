@@ -182,6 +182,7 @@ final class Nft {
     static final int NFT_FIB_RESULT_ADDRTYPE = 3;
     static final int NFTA_FIB_F_SADDR = 1;
     static final int NFTA_FIB_F_DADDR = 2;
+    static final int NFTA_FIB_F_IIF = 8;
 
     private Nft() {}
 

@@ -121,6 +121,10 @@ public final class PacketField {
 
     public static final PacketField DESTINATION_TYPE = addressType(Nft.NFTA_FIB_F_DADDR);
 
+    /** Like {@link #DESTINATION_TYPE}, but only the addresses of the incoming interface count as local or broadcast. */
+    public static final PacketField DESTINATION_TYPE_ON_INCOMING =
+            addressType(Nft.NFTA_FIB_F_DADDR | Nft.NFTA_FIB_F_IIF);
+
     private final int length;
     private final IntFunction<List<NftExpression>> load;
     private final Optional<Position> position;
