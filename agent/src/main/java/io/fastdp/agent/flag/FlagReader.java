@@ -17,6 +17,9 @@ public interface FlagReader {
     /** The value from the command line, or else from the environment, or else the default. */
     String text(LaunchFlag flag);
 
+    /** Whether the command line has the flag. */
+    boolean isGiven(LaunchFlag flag);
+
     default Optional<String> nonBlank(LaunchFlag flag) {
         return Optional.of(text(flag)).filter(value -> !value.isBlank());
     }

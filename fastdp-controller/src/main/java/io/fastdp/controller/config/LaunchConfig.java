@@ -1,5 +1,6 @@
 package io.fastdp.controller.config;
 
+import com.google.common.collect.ImmutableMap;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.ipam.address.Cidr;
@@ -8,6 +9,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,6 +27,7 @@ import java.util.stream.Collectors;
  * @param ipam address allocation
  * @param names the DNS server; absent if it is disabled
  * @param docker the Docker integration; absent if it is disabled
+ * @param networkFlags the values of the flags that the nodes share, by flag name, which the agent announces to its peers
  * @param logLevel lowest level printed, {@code --log-level}
  * @param given the options that were set, by flag name, with secrets replaced by {@code <redacted>}
  * @param withoutEffect options that were set and are accepted, but have no effect
@@ -38,12 +41,14 @@ public record LaunchConfig(
         Optional<DnsOptions> names,
         Optional<DockerOptions> docker,
         FeatureSettings features,
+        Map<String, String> networkFlags,
         LogLevel logLevel,
         SortedMap<String, String> given,
         List<String> withoutEffect) {
 
     /** Copies the collections. */
     public LaunchConfig {
+        networkFlags = ImmutableMap.copyOf(networkFlags);
         given = Collections.unmodifiableSortedMap(new TreeMap<>(given));
         withoutEffect = List.copyOf(withoutEffect);
     }
@@ -58,7 +63,18 @@ public record LaunchConfig(
         Identity named = new Identity(
                 Optional.of(name), identity.nickName(), identity.dbPrefix(), identity.hostRoot(), identity.procPath());
         return new LaunchConfig(
-                named, mesh, datapath, listeners, ipam, names, docker, features, logLevel, given, withoutEffect);
+                named,
+                mesh,
+                datapath,
+                listeners,
+                ipam,
+                names,
+                docker,
+                features,
+                networkFlags,
+                logLevel,
+                given,
+                withoutEffect);
     }
 
     /** The same configuration with further peers to connect to. */
@@ -73,6 +89,7 @@ public record LaunchConfig(
                 names,
                 docker,
                 features,
+                networkFlags,
                 logLevel,
                 given,
                 withoutEffect);
@@ -89,6 +106,7 @@ public record LaunchConfig(
                 names,
                 docker,
                 features,
+                networkFlags,
                 logLevel,
                 given,
                 withoutEffect);
@@ -104,6 +122,7 @@ public record LaunchConfig(
                 names,
                 docker,
                 features,
+                networkFlags,
                 logLevel,
                 given,
                 withoutEffect);

@@ -1,5 +1,6 @@
 package io.fastdp.controller.overlay;
 
+import com.google.common.base.Joiner;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.config.Secret;
@@ -18,6 +19,12 @@ public final class MeshConfigFactory {
     /** The feature of the handshake by which a joining host notices that the address range has changed. */
     public static final String RANGE_FEATURE = "AddressRange";
 
+    /** The feature from which a new host learns the flags that the nodes share. */
+    public static final String FLAGS_FEATURE = "NetworkFlags";
+
+    /** Peers refuse a handshake of more than 64 KiB, so longer flags are not announced. */
+    private static final int MAX_FLAGS_LENGTH = 32 * 1024;
+
     private MeshConfigFactory() {}
 
     public static MeshConfig of(LaunchConfig config, MeshConfig.Identity identity) throws IOException {
@@ -25,6 +32,10 @@ public final class MeshConfigFactory {
         MeshConfig defaults = MeshConfig.of(identity);
         Map<String, String> features = new HashMap<>(defaults.extraFeatures());
         config.ipam().range().ifPresent(range -> features.put(RANGE_FEATURE, range.toString()));
+        String flags = Joiner.on(' ').withKeyValueSeparator('=').join(config.networkFlags());
+        if (flags.length() <= MAX_FLAGS_LENGTH) {
+            features.put(FLAGS_FEATURE, flags);
+        }
         return defaults.withExtraFeatures(features)
                 .withEndpoint(host(options), options.port())
                 .withSecurity(new MeshConfig.Security(

@@ -114,14 +114,11 @@ class BootstrapTest {
                 .contains("is empty");
         assertThat(files()).isEqualTo(before);
 
-        assertThat(bootstrap("--new").status()).isZero();
+        assertThat(bootstrap().status()).isZero();
 
         assertThat(root.resolve("etc/fastdp/password")).content().matches("\\w{32}\n");
         assertThat(config())
-                .contains(
-                        "--min-protocol-version=2 --ebpf --isolate-subnets --restrict-api",
-                        "ESP_OFFLOAD=1",
-                        "WEAVE_PASSWORD_FILE=/etc/fastdp/password");
+                .contains("--ebpf --isolate-subnets", "ESP_OFFLOAD=1", "WEAVE_PASSWORD_FILE=/etc/fastdp/password");
         assertThat(bootstrap("--new").lines()).containsExactly("nothing to do");
         assertThat(bootstrap("--new", "--configuration", "nat").lines())
                 .singleElement()
@@ -130,10 +127,65 @@ class BootstrapTest {
     }
 
     @Test
+    void firstInstallationWithPeersNeedsADecisionAboutThePassword() throws Exception {
+        List<String> before = files();
+
+        Run refused = bootstrap("--force", "192.0.2.1");
+
+        assertThat(refused.status()).isOne();
+        assertThat(refused.lines()).singleElement().asString().contains("--password-file FILE, or --no-password");
+        assertThat(bootstrap("--no-password", "--join", "-").status()).isEqualTo(2);
+        assertThat(files()).isEqualTo(before);
+    }
+
+    @Test
+    void shortPasswordStartsNoNetworkButStaysOnAnInstalledHost() throws Exception {
+        String secret = Files.writeString(directory.resolve("secret"), "fifteen letters\n")
+                .toString();
+        List<String> before = files();
+
+        for (Run refused : List.of(
+                bootstrap("--force", "--password-file", secret),
+                bootstrap("--new", "--flags", "--password=short"),
+                bootstrap("--password-file", secret, "192.0.2.1"))) {
+            assertThat(refused.status()).isOne();
+            assertThat(refused.lines()).anyMatch(line -> line.contains("too short for a new network"));
+        }
+        assertThat(files()).isEqualTo(before);
+
+        assertThat(bootstrap("--force", "--password-file", secret, "192.0.2.1").status())
+                .isZero();
+        assertThat(bootstrap("--password-file", secret, "192.0.2.1").lines()).containsExactly("nothing to do");
+        assertThat(bootstrap("--no-password").lines())
+                .singleElement()
+                .asString()
+                .contains("does not remove");
+    }
+
+    @Test
+    void hostOfAReleaseKeepsItsSettingsAndIsAskedForNothing() throws Exception {
+        String released = "FASTDP_FLAGS=\"--ipalloc-range=10.32.0.0/12\"\nFASTDP_PEERS=\"\"\n";
+        file("etc/fastdp/fastdp.env", released);
+
+        assertThat(bootstrap().status()).isZero();
+        assertThat(config()).isEqualTo(released);
+        assertThat(bootstrap("192.0.2.1").lines()).containsExactly("written /etc/fastdp/fastdp.env");
+        assertThat(root.resolve("etc/fastdp/password")).doesNotExist();
+    }
+
+    @Test
+    void newNetworkDoesNotReplaceAPasswordThatIsInPlace() throws Exception {
+        file("etc/fastdp/password", "prepared by the operator\n");
+
+        assertThat(bootstrap().lines()).singleElement().asString().contains("--password-file /etc/fastdp/password");
+        assertThat(root.resolve("etc/fastdp/password")).hasContent("prepared by the operator");
+    }
+
+    @Test
     void installsOnceAndRemovesAllOfIt() throws Exception {
         List<String> before = files();
 
-        assertThat(bootstrap("--dry-run", "192.0.2.1").lines())
+        assertThat(bootstrap("--dry-run", "--no-password").lines())
                 .containsExactly(
                         "would have installed /opt/fastdp",
                         "would have written /etc/fastdp/fastdp.env",
@@ -141,19 +193,27 @@ class BootstrapTest {
                         "would have linked /usr/local/bin/fastdp",
                         "would have linked /usr/local/bin/weave");
         assertThat(files()).isEqualTo(before);
-        Run first = bootstrap("--range", "10.40.0.0/16", "192.0.2.1", "192.0.2.2");
-        assertThat(first.lines())
+        Run first = bootstrap("--no-password", "--range", "10.40.0.0/16", "192.0.2.1", "192.0.2.2");
+        assertThat(first.lines().get(0)).endsWith("gets the settings of a new network");
+        assertThat(first.lines().stream().skip(2))
                 .containsExactly(
                         "installed /opt/fastdp",
                         "written /etc/fastdp/fastdp.env",
                         "installed the service fastdp",
                         "linked /usr/local/bin/fastdp",
                         "linked /usr/local/bin/weave");
-        assertThat(config()).contains("\"--ipalloc-range=10.40.0.0/16\"", "FASTDP_PEERS=\"192.0.2.1 192.0.2.2\"");
+        assertThat(config())
+                .contains(
+                        "\"--ipalloc-range=10.40.0.0/16 --ebpf --isolate-subnets\"",
+                        "FASTDP_PEERS=\"192.0.2.1 192.0.2.2\"")
+                .doesNotContain("PASSWORD", "OFFLOAD");
 
         assertThat(bootstrap().lines()).containsExactly("nothing to do");
         assertThat(bootstrap("--flags", "--log-level=debug").lines()).containsExactly("written /etc/fastdp/fastdp.env");
-        assertThat(config()).contains("\"--ipalloc-range=10.40.0.0/16 --log-level=debug\"", "192.0.2.1 192.0.2.2");
+        assertThat(config())
+                .contains(
+                        "\"--ipalloc-range=10.40.0.0/16 --ebpf --isolate-subnets --log-level=debug\"",
+                        "192.0.2.1 192.0.2.2");
         assertThat(bootstrap("--uninstall").lines())
                 .containsExactly(
                         "removed the service fastdp",
@@ -189,7 +249,7 @@ class BootstrapTest {
 
     @Test
     void neitherAStaleNextPasswordNorAnEmptiedFileOpensTheNetwork() throws Exception {
-        Path secret = Files.writeString(directory.resolve("secret"), "first");
+        Path secret = Files.writeString(directory.resolve("secret"), "the first password");
         bootstrap("--password-file", secret.toString());
         file("etc/fastdp/password.next", "second");
         Files.writeString(secret, "third");
@@ -204,7 +264,7 @@ class BootstrapTest {
 
     @Test
     void variablesThatSomebodyAddedStay() throws Exception {
-        bootstrap();
+        bootstrap("--no-password");
         String added = "WEAVE_PASSWORD=\"with \\\" in it\"\nWEAVE_MTU=1400\n";
         file("etc/fastdp/fastdp.env", config() + added);
 
@@ -229,7 +289,7 @@ class BootstrapTest {
 
     @Test
     void anErrorInTheEnvironmentFileIsNamedEvenWithForce() throws Exception {
-        bootstrap();
+        bootstrap("--no-password");
         file("etc/fastdp/fastdp.env", config() + "export WEAVE_MTU=1400\n");
 
         Run run = bootstrap("--force", "192.0.2.7");
@@ -238,7 +298,7 @@ class BootstrapTest {
         assertThat(run.lines())
                 .singleElement()
                 .asString()
-                .startsWith("bootstrap-node: /etc/fastdp/fastdp.env, line 4: systemd ignores this line");
+                .startsWith("bootstrap-node: /etc/fastdp/fastdp.env, line 5: systemd ignores this line");
         assertThat(config()).doesNotContain("192.0.2.7");
     }
 
@@ -336,22 +396,27 @@ class BootstrapTest {
         };
         List<String> before = files();
         bootstrap(options);
-        String writtenByJava = config();
+        byte[] launcher = Files.readAllBytes(archive.resolve("bin/fastdp"));
         program(archive.resolve("bin/fastdp"), "echo no Java found >&2; exit 1");
 
         assertThat(bootstrap("--uninstall").status()).isZero();
         Run refused = bootstrap();
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.lines()).contains("problem: no Java found");
+        assertThat(bootstrap("--force").lines()).last().asString().endsWith("needs --password-file or --no-password");
         assertThat(files()).isEqualTo(before);
 
         assertThat(bootstrap(options).lines()).contains("installed /opt/fastdp");
-        assertThat(config()).isEqualTo(writtenByJava);
+        String written = config();
         assertThat(bootstrap(options).lines()).endsWith("nothing to do");
         assertThat(bootstrap("--force").lines()).endsWith("nothing to do");
         assertThat(bootstrap("--force", "192.0.2.7").lines())
                 .endsWith("bootstrap-node: /etc/fastdp/fastdp.env cannot be changed without Java");
-        assertThat(config()).isEqualTo(writtenByJava);
+        assertThat(config()).isEqualTo(written);
+
+        Files.write(archive.resolve("bin/fastdp"), launcher);
+        bootstrap(options);
+        assertThat(config()).as("what Java writes for the same options").isEqualTo(written);
     }
 
     /** That dist/ may be of an older release, whose program lacks the steps that this script calls. */

@@ -42,10 +42,10 @@ record AgentStartupWaiter(InstallHost host, AgentClient agent) {
         return true;
     }
 
-    void report(ServiceConfig config, PrintStream out) {
+    /** @param awaitsElection whether the range stays undivided until enough of the configured peers are connected */
+    void report(ServiceConfig config, boolean awaitsElection, PrintStream out) {
         out.println("the agent runs; 'fastdp status connections' shows its peers");
-        // An invitation divides the range of an enrolled host's network.
-        if (!config.isEnrolled() && allocatorLacksRing()) {
+        if (awaitsElection && allocatorLacksRing()) {
             // The page then begins with what the allocator is waiting for.
             page("/status/ipam").flatMap(text -> text.lines().findFirst()).ifPresent(out::println);
         }

@@ -25,7 +25,7 @@ import java.util.Optional;
  */
 public final class BootstrapCommand {
     static final String USAGE = """
-            usage: fastdp bootstrap plan DIRECTORY [OPTION ...] | await | joined | ready | reset [--force] | hand-back
+            usage: fastdp bootstrap plan DIRECTORY [OPTION ...] | await [--peers] | joined | ready | reset [--force] | hand-back
                    internal steps of bootstrap-node; run that script instead\
             """;
 
@@ -56,7 +56,7 @@ public final class BootstrapCommand {
         AgentClient agent = new AgentClient(config.agentAddress());
         List<String> rest = new ArrayList<>(arguments.subList(1, arguments.size()));
         return switch (arguments.get(0)) {
-            case "await" -> await(new AgentStartupWaiter(host, agent), config);
+            case "await" -> await(new AgentStartupWaiter(host, agent), config, rest.contains("--peers"));
             case "joined" -> joined(JoinOutcome.await(agent, POLL_INTERVAL));
             case "ready" -> new AgentStartupWaiter(host, agent).isReady() ? Console.OK : Console.FAILED;
             case "reset" -> {
@@ -73,13 +73,17 @@ public final class BootstrapCommand {
         try {
             InstallOptions options = InstallOptions.of(arguments);
             InstallHost host = InstallHost.of(options.root());
+            List<InstallCheckResult> notices = new ArrayList<>();
+            FirstInstallation first = new FirstInstallation(host, options, staging, notices::add);
             if (arguments.option(Option.INSTALL_NEW).isPresent()) {
                 options = new Enrolment(host, options, staging)
                         .create(NamedConfiguration.parse(arguments.value(Option.INSTALL_NEW)));
             } else if (arguments.has(Option.INSTALL_JOIN)) {
                 options = new Enrolment(host, options, staging).join(Invitation.read(System.in));
+            } else if (first.applies()) {
+                options = first.resolve();
             }
-            InstallPlan plan = InstallPlan.of(host, options);
+            InstallPlan plan = InstallPlan.of(host, options).after(notices);
             plan.notices().forEach(notice -> notice.print(console.out()));
             Files.write(staging.resolve("fastdp.env"), plan.config().file().content());
             return plan.hasProblems() ? PROBLEMS : Console.OK;
@@ -95,12 +99,13 @@ public final class BootstrapCommand {
     }
 
     /** On failure, prints only the reason. The script puts it into a message that says whether it rolled back. */
-    private int await(AgentStartupWaiter startup, ServiceConfig config) throws IOException {
+    private int await(AgentStartupWaiter startup, ServiceConfig config, boolean gavePeers) throws IOException {
         if (!startup.await(POLL_INTERVAL)) {
             console.err().println(ServiceJournal.lastFatalError().orElse("see 'journalctl -u fastdp'"));
             return Console.FAILED;
         }
-        startup.report(config, console.out());
+        // After --new or --join, an invitation divides the range.
+        startup.report(config, gavePeers || !config.isEnrolled(), console.out());
         return Console.OK;
     }
 }

@@ -5,10 +5,10 @@ import io.fastdp.agent.cli.invitation.MemberSurvey;
 import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.node.NewPasswordCommand;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.Secret;
-import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -27,6 +27,13 @@ import java.util.Optional;
 final class Enrolment {
     /** Discovery finds the others, and each configured peer must be forgotten by hand when it is retired. */
     private static final int MAX_PEERS = 3;
+
+    /** Anyone who reaches the mesh port can test guesses offline. 16 random letters and digits have 95 bits. */
+    private static final int MIN_PASSWORD_LENGTH = 16;
+
+    static final String SHORT_PASSWORD =
+            "the password has fewer than " + MIN_PASSWORD_LENGTH + " characters, which is too short for a new network";
+    static final String USE_RANDOM_PASSWORD = "use one from 'fastdp new-password'";
 
     private static final String LEAVE =
             "'bootstrap-node --uninstall' leaves that network, and disconnects this host's containers";
@@ -49,7 +56,8 @@ final class Enrolment {
     }
 
     InstallOptions create(NamedConfiguration configuration) throws IOException, FlagException {
-        InstallOptions resolved = options.inNetwork(configuration.flags());
+        boolean isEncrypted = !options.has(Option.INSTALL_NO_PASSWORD);
+        InstallOptions resolved = options.inNetwork(configuration.flags(isEncrypted));
         ServiceConfig next = installed.updated(resolved);
         if (configuration == NamedConfiguration.TRUSTED_LAN
                 && next.networkFlags().get(LaunchFlag.TRUSTED_SUBNETS).isEmpty()) {
@@ -57,9 +65,13 @@ final class Enrolment {
         }
         if (installed.isEmpty()) {
             requireNoAddresses(next);
-            return options.passwordFile().isPresent()
-                    ? resolved
-                    : stage(resolved, List.of(NewPasswordCommand.generate()));
+            Optional<Secret> password = next.givenPassword(options.passwordFile());
+            if (password.filter(Enrolment::isShort).isPresent()) {
+                throw new IOException(SHORT_PASSWORD + ": " + USE_RANDOM_PASSWORD);
+            }
+            return password.isEmpty() && isEncrypted
+                    ? stage(resolved, List.of(NewPasswordCommand.generate()))
+                    : resolved;
         }
         if (!installed.isEnrolled()
                 || !installed.values().peers().isEmpty()
@@ -68,6 +80,10 @@ final class Enrolment {
                     "this host already belongs to a network: leave out --new to change its settings; " + LEAVE);
         }
         return resolved;
+    }
+
+    static boolean isShort(Secret password) {
+        return password.reveal().strip().codePoints().count() < MIN_PASSWORD_LENGTH;
     }
 
     InstallOptions join(Invitation invitation) throws IOException, FlagException {
@@ -120,9 +136,9 @@ final class Enrolment {
 
     /** An agent that was launched by hand, or Weave Net, may have left the state of another network. */
     private void requireNoAddresses(ServiceConfig next) throws IOException, FlagException {
-        String prefix = next.values().text(LaunchFlag.DB_PREFIX);
-        if (AllocationStore.savedRange(host.root() + prefix).isPresent()) {
-            throw new IOException("this host has addresses of another network in " + prefix
+        if (next.hasSavedAddresses(host.root())) {
+            throw new IOException("this host has addresses of another network in "
+                    + next.values().text(LaunchFlag.DB_PREFIX)
                     + "*: leave that network with 'fastdp reset', and delete those files");
         }
     }

@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The configuration that an installation would write, and the results of checking the host against it.
@@ -38,7 +39,12 @@ record InstallPlan(ServiceConfig config, List<InstallCheckResult> notices) {
         } catch (FlagException e) {
             throw new IOException("the agent would not start: " + e.getMessage(), e);
         }
-        if (launch.mesh().password().isEmpty()
+        boolean hasPassword = launch.mesh().password().isPresent();
+        if (hasPassword && options.has(Option.INSTALL_NO_PASSWORD)) {
+            throw new IOException(
+                    "this host has a password, which --no-password does not remove: leave that option out, or see docs/operate/password.md");
+        }
+        if (!hasPassword
                 && host.exists(ServiceConfig.PASSWORD_FILE)
                 && host.exists(ServiceConfig.FILE)
                 && present.filter(ServiceConfig::isEmpty).isPresent()) {
@@ -49,7 +55,7 @@ record InstallPlan(ServiceConfig config, List<InstallCheckResult> notices) {
         notices.addAll(SystemChecks.run(host, options, launch));
         notices.addAll(NetworkChecks.run(host, options, launch));
         // An environment file that cannot be read may have a password.
-        if (present.isPresent() && launch.mesh().password().isEmpty()) {
+        if (present.isPresent() && !hasPassword) {
             NetworkChecks.openMesh(host, launch).ifPresent(notices::add);
         }
         notices.addAll(replace ? weave.mismatches(options, next) : weave.conflicts());
@@ -72,6 +78,12 @@ record InstallPlan(ServiceConfig config, List<InstallCheckResult> notices) {
             throw new IOException(error.get());
         }
         return Optional.of(file.map(ServiceConfig::new).orElse(ServiceConfig.INITIAL));
+    }
+
+    /** Returns this plan with other notices before its own. */
+    InstallPlan after(List<InstallCheckResult> earlier) {
+        return new InstallPlan(
+                config, Stream.concat(earlier.stream(), notices.stream()).toList());
     }
 
     boolean hasProblems() {

@@ -16,8 +16,8 @@ enum NamedConfiguration {
     NAT(LaunchFlag.NAT_TRAVERSAL);
 
     /** Docker makes bridged packets pass its firewall rules, so hosts get the eBPF cache in every configuration. */
-    private static final ImmutableList<LaunchFlag> COMMON = ImmutableList.of(
-            LaunchFlag.RESTRICT_API, LaunchFlag.ISOLATE_SUBNETS, LaunchFlag.ESP_OFFLOAD, LaunchFlag.EBPF);
+    private static final ImmutableList<LaunchFlag> COMMON =
+            ImmutableList.of(LaunchFlag.ISOLATE_SUBNETS, LaunchFlag.EBPF);
 
     private final ImmutableList<LaunchFlag> switches;
 
@@ -33,9 +33,12 @@ enum NamedConfiguration {
                         "the configuration \"" + name + "\" is unknown: choose encrypted, trusted-lan or nat"));
     }
 
-    NetworkFlags flags() {
-        Map<LaunchFlag, String> values = new EnumMap<>(Map.of(LaunchFlag.MIN_PROTOCOL_VERSION, "2"));
+    NetworkFlags flags(boolean hasPassword) {
+        Map<LaunchFlag, String> values = new EnumMap<>(LaunchFlag.class);
         Iterables.concat(COMMON, switches).forEach(flag -> values.put(flag, "true"));
+        if (hasPassword) {
+            values.put(LaunchFlag.ESP_OFFLOAD, "true");
+        }
         return new NetworkFlags(values);
     }
 }

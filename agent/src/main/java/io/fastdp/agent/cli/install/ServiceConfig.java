@@ -19,6 +19,7 @@ import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.diagnostics.host.SystemdArgument;
+import io.fastdp.ipam.journal.AllocationStore;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -195,6 +196,18 @@ record ServiceConfig(EnvironmentFile file) {
                     Path.of(root.toString(), file.get(PASSWORD_FILE_VARIABLE)).toString());
         }
         return LaunchCommand.passwords(LaunchCommand.values(arguments(), variables));
+    }
+
+    /** Reads the password from the file that is about to be installed, or else from the flags. */
+    Optional<Secret> givenPassword(Optional<String> newPasswordFile) throws FlagException {
+        return LaunchCommand.passwords(LaunchCommand.values(arguments(newPasswordFile), Map.of())).stream()
+                .findFirst();
+    }
+
+    /** Whether an agent or Weave Net has saved its part of a network's range where this service would look for it. */
+    boolean hasSavedAddresses(Path root) throws FlagException {
+        return AllocationStore.savedRange(root + values().text(LaunchFlag.DB_PREFIX))
+                .isPresent();
     }
 
     boolean isEnrolled() {

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.invitation;
 
+import com.google.common.net.HostAndPort;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
@@ -13,17 +14,19 @@ import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.mesh.wire.ProtocolHeader;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Tries a password in the mesh's handshake, without becoming a peer. */
+/** Runs the mesh's handshake with or without a password, and does not become a peer. */
 final class MemberProbe {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int READ_MILLIS = 20_000;
@@ -34,42 +37,64 @@ final class MemberProbe {
             0,
             false,
             Optional.empty(),
-            new TreeMap<>(Map.of("PeerNameFlavour", "harmless probe of bootstrap-node --join")));
+            new TreeMap<>(Map.of("PeerNameFlavour", "harmless probe of bootstrap-node")));
+
+    /**
+     * @param member what the member says of itself; empty if it has refused the password or closed the connection
+     * @param greeted whether the other end has sent the protocol's header
+     */
+    record Answer(Optional<Features> member, boolean greeted) {}
 
     private MemberProbe() {}
 
     /**
-     * Returns what the member says of itself, or empty if it refuses the password.
+     * Looks up a member's address.
      *
-     * @throws IOException if no agent answers there
+     * @throws IOException if the name is unknown, or the address is one of {@code own}
      */
-    static Optional<Features> run(InetSocketAddress address, Secret password) throws IOException {
-        Optional<Features> first = handshake(address, password);
-        // An agent that is shutting down closes the connection just like one with another password.
-        return first.isPresent() ? first : handshake(address, password);
+    static InetSocketAddress resolve(HostAndPort member, List<InetAddress> own) throws IOException {
+        InetAddress host = InetAddress.getByName(member.getHost());
+        if (own.contains(host) || (host.isLoopbackAddress() && own.contains(InetAddress.getLoopbackAddress()))) {
+            throw new IOException("this host's own address");
+        }
+        return new InetSocketAddress(host, member.getPort());
     }
 
-    private static Optional<Features> handshake(InetSocketAddress address, Secret password) throws IOException {
+    /** @throws IOException if the connection fails or times out, or if another program listens there */
+    static Answer run(InetSocketAddress address, Optional<Secret> password) throws IOException {
+        Answer first = handshake(address, password);
+        // An agent that is shutting down closes the connection just like one with another password.
+        return first.member().isPresent() ? first : handshake(address, password);
+    }
+
+    private static Answer handshake(InetSocketAddress address, Optional<Secret> password) throws IOException {
         Introduction handshake = Introduction.of(new IntroductionSettings(
                 true,
                 new ProtocolHeader(2, 2),
-                Optional.of(Password.of(password.reveal())),
+                password.map(Secret::reveal).map(Password::of),
                 NO_PEER,
                 () -> EphemeralKey.generate(new SecureRandom())));
-        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+        Socket socket = new Socket(Proxy.NO_PROXY);
+        try (socket) {
             socket.connect(address, CONNECT_MILLIS);
             socket.setSoTimeout(READ_MILLIS);
-            return Optional.of(exchange(socket, handshake));
+            return new Answer(Optional.of(exchange(socket, handshake)), true);
         } catch (ProtocolException e) {
             if (e.failure() != ConnectionFailure.PASSWORD) {
                 throw new IOException("another program listens there", e);
             }
+            return new Answer(Optional.empty(), true);
         } catch (EOFException | SocketException e) {
-            if (!handshake.headerReceived()) {
+            if (!socket.isConnected() && !isReset(e)) {
                 throw e;
             }
+            return new Answer(Optional.empty(), handshake.headerReceived());
         }
-        return Optional.empty();
+    }
+
+    /** A member that does not admit this host may reset the connection before {@code connect} returns. Java has only a text for that. */
+    private static boolean isReset(IOException e) {
+        return String.valueOf(e.getMessage()).startsWith("Connection reset");
     }
 
     private static Features exchange(Socket socket, Introduction handshake) throws IOException, ProtocolException {

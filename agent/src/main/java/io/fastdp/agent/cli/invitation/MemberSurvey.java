@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
@@ -70,15 +71,14 @@ public record MemberSurvey(Map<PeerName, String> members, List<Secret> passwords
     }
 
     private static Answer probe(String address, List<Secret> passwords, List<InetAddress> own) throws IOException {
-        HostAndPort parts = HostAndPort.fromString(address);
-        InetAddress host = InetAddress.getByName(parts.getHost());
-        if (own.contains(host) || (host.isLoopbackAddress() && own.contains(InetAddress.getLoopbackAddress()))) {
-            throw new IOException("this host's own address");
-        }
+        InetSocketAddress resolved = MemberProbe.resolve(HostAndPort.fromString(address), own);
         Map<Secret, Features> accepted = new HashMap<>();
         for (Secret password : passwords) {
-            MemberProbe.run(new InetSocketAddress(host, parts.getPort()), password)
-                    .ifPresent(member -> accepted.put(password, member));
+            MemberProbe.Answer answer = MemberProbe.run(resolved, Optional.of(password));
+            if (!answer.greeted()) {
+                throw new IOException("the connection was closed");
+            }
+            answer.member().ifPresent(member -> accepted.put(password, member));
         }
         return new Answer(address, accepted);
     }

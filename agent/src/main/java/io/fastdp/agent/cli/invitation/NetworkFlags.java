@@ -3,7 +3,7 @@ package io.fastdp.agent.cli.invitation;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.fastdp.agent.cli.launch.FlagValues;
+import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import java.io.IOException;
 import java.util.EnumMap;
@@ -60,7 +60,7 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
     }
 
     /** Selects the values that differ from the defaults, and the protections that are given explicitly. */
-    public static NetworkFlags of(FlagValues all) {
+    public static NetworkFlags of(FlagReader all) {
         Map<LaunchFlag, String> values = Maps.toMap(ALL, flag -> all.text(flag).replaceAll("\\s", ""));
         return new NetworkFlags(Maps.filterEntries(
                 values,
@@ -84,7 +84,7 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
         return new NetworkFlags(values);
     }
 
-    Map<String, String> byName() {
+    public Map<String, String> byName() {
         Map<String, String> byName = new LinkedHashMap<>();
         values.forEach((flag, value) -> byName.put(flag.flagName(), value));
         EXPLICIT.forEach(flag -> byName.put(flag.flagName(), get(flag)));

@@ -74,6 +74,7 @@ public final class FlagValues implements FlagReader {
         return set.keySet();
     }
 
+    @Override
     public boolean isGiven(LaunchFlag flag) {
         return set.containsKey(flag);
     }

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
+import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.feature.FixedAddressFeature;
@@ -84,6 +85,7 @@ public final class LaunchConfigReader {
                 DockerOptionsReader.names(values, datapath().bridge(), values.subnet(LaunchFlag.IPALLOC_RANGE)),
                 DockerOptionsReader.docker(values),
                 features,
+                NetworkFlags.of(values).byName(),
                 log,
                 values.shown(),
                 withoutEffect());

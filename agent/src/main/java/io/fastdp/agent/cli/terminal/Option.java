@@ -145,6 +145,7 @@ public enum Option {
     INSTALL_FLAGS("--flags FLAGS", ""),
     INSTALL_PEERS("--peers PEERS", ""),
     INSTALL_PASSWORD_FILE("--password-file FILE", ""),
+    INSTALL_NO_PASSWORD("--no-password", ""),
     INSTALL_JAVA_HOME("--java-home DIRECTORY", ""),
     INSTALL_NEW("--new CONFIGURATION", ""),
     INSTALL_JOIN("--join", ""),

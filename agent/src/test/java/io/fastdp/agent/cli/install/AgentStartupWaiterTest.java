@@ -65,7 +65,7 @@ class AgentStartupWaiterTest {
                 """.formatted(entries.isEmpty() ? "" : ipam);
         agent.on("GET /report?tables=false", 200, report).on("GET /status/ipam", 200, "first line\nsecond line\n");
 
-        startup().report(ServiceConfig.INITIAL, agent.console().out());
+        startup().report(ServiceConfig.INITIAL, true, agent.console().out());
 
         assertThat(agent.out()).isEqualTo(RUNS + (reported ? "first line\n" : ""));
     }
@@ -93,6 +93,7 @@ class AgentStartupWaiterTest {
         startup()
                 .report(
                         ServiceConfig.INITIAL.updated(InstallOptions.of(InstallOptions.parse(List.of("--docker")))),
+                        true,
                         agent.console().out());
         return agent.out();
     }

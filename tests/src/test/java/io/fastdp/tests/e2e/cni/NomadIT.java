@@ -70,7 +70,7 @@ class NomadIT {
         String guide = Files.readString(Environment.installation().resolveSibling("docs/guides/nomad.md"));
         Files.writeString(folder.resolve("web.hcl"), guide.replaceFirst("(?s).*```hcl(.*?)```.*", "$1"));
         Files.writeString(folder.resolve("nomad.hcl"), SETTINGS.formatted(node.address()));
-        host.shell(PREPARE + Page.read("docs/guides/nomad.md").blocks().get(0).commands())
+        host.shell(PREPARE + Page.read("docs/guides/nomad.md").blocks().get(2).commands())
                 .orFail();
         startNomad(host);
         List<String> first = runJob(host);

@@ -37,8 +37,9 @@ class PodmanIT {
     void containersOfTwoHostsFindEachOtherAcrossRestarts() throws IOException {
         try (SystemdHost one = SystemdHost.create(1);
                 SystemdHost two = SystemdHost.create(2)) {
-            install(one);
-            install(two);
+            install(one, 0);
+            one.invite("", two);
+            install(two, 1);
             one.shell(RUN + "--name client" + SERVE);
             two.shell(RUN + "--name web" + SERVE);
             one.await(FETCH);
@@ -78,7 +79,7 @@ class PodmanIT {
         host.shell("podman pod rm -f -t 0 shop");
     }
 
-    private static void install(SystemdHost host) throws IOException {
+    private static void install(SystemdHost host, int block) throws IOException {
         host.shell(PREPARE);
         host.reboot();
         host.connect();
@@ -86,6 +87,10 @@ class PodmanIT {
         host.shell("cd /root\n" + DockerNode.IMAGE.replace("docker", "podman"));
         Lab.shell("cp -a '%s' '%s'".formatted(Environment.installation(), host.file("opt/fastdp")))
                 .orFail();
-        host.shell(Page.read("docs/guides/podman.md").blocks().get(0).commands());
+        host.shell(Page.read("docs/guides/podman.md")
+                .blocks()
+                .get(block)
+                .commands()
+                .replace("ssh root@host1 fastdp invite", "cat /root/invitation"));
     }
 }

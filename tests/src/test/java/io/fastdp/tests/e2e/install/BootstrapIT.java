@@ -26,7 +26,7 @@ class BootstrapIT {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Node other = lab.node(2);
-            Agent peer = other.launch(List.of(node, other));
+            Agent peer = other.launch(List.of(), "--ipalloc-init=consensus=2", "--dns-domain=lab.test.");
             peer.awaitReady();
             Path script = archive(lab).resolve("bootstrap-node");
             Path tools = FakeSystemd.tools(lab);
@@ -46,8 +46,15 @@ class BootstrapIT {
             String flags = "--name=" + node.peerName() + " --ipalloc-init=consensus=2 --weave-bridge=wide --db-prefix="
                     + saved.resolve("net-");
 
-            String first = FakeSystemd.run(node, tools, script.toString(), "--cni", "--flags", flags, other.address());
+            String[] install = {script.toString(), "--cni", "--no-password", "--flags", flags, other.address()};
+            CommandResult refused = FakeSystemd.attempt(node, tools, install);
+            assertThat(refused.output()).contains("problem: ", "run 'fastdp connect " + node.address() + "'");
+            assertThat(installed).noneMatch(Files::exists);
+            other.fastdp("connect", node.address()).orFail();
 
+            String first = FakeSystemd.run(node, tools, install);
+
+            assertThat(Path.of("/etc/fastdp/fastdp.env")).content().contains("--dns-domain=lab.test.");
             assertThat(first).contains("installed /opt/fastdp", "started the service fastdp", "the agent runs");
             peer.awaitEstablished("fastdp", 1);
             lab.addNamespace("left");
@@ -96,7 +103,7 @@ class BootstrapIT {
             Node node = lab.node(1);
             Node other = lab.node(2);
             String range = "--ipalloc-range6=" + Lab.IPV6_RANGE;
-            Agent peer = other.launch(List.of(), range, "--ipalloc-init=consensus=1");
+            Agent peer = other.launch(List.of(), range, "--ipalloc-init=consensus=1", node.ipv6());
             peer.awaitReady();
             String script = archive(lab).resolve("bootstrap-node").toString();
             Path tools = FakeSystemd.tools(lab);
@@ -105,8 +112,9 @@ class BootstrapIT {
                     node,
                     tools,
                     script,
+                    "--no-password",
                     "--flags",
-                    range + " --name=" + node.peerName(),
+                    "--name=" + node.peerName(),
                     "[" + other.ipv6() + "]:6783");
             try {
                 peer.awaitEstablished("fastdp", 1);

@@ -58,7 +58,14 @@ class DebianPackageIT {
                     .contains("launch", "forget", "verify", "capture", "bundle", "version")
                     .doesNotContain("list");
             String flags = "--name=" + node.peerName() + " --ipalloc-init=consensus=2";
-            assertThat(FakeSystemd.run(node, tools, PROGRAM + "/bootstrap-node", "--flags", flags, other.address()))
+            assertThat(FakeSystemd.run(
+                            node,
+                            tools,
+                            PROGRAM + "/bootstrap-node",
+                            "--no-password",
+                            "--flags",
+                            flags,
+                            other.address()))
                     .contains("started the service fastdp", "the agent runs")
                     .doesNotContain("installed /opt/fastdp");
             peer.awaitEstablished("fastdp", 1);

@@ -42,13 +42,14 @@ class JoinIT {
             // The first address of the default route is unreachable, as in github.com/moby/swarmkit/issues/1340.
             first.shell("ip link add wan up type veth peer name far; ip link set far up;"
                     + " ip address add 198.51.100.7/24 dev wan; ip route replace default dev wan");
-            assertThat(first.shell(BOOTSTRAP + "--new --range 10.200.0.0/16")).contains("ssh root@host1 fastdp invite");
+            assertThat(first.shell(BOOTSTRAP + "--range 10.200.0.0/16")).contains("ssh root@host1 fastdp invite");
             assertThat(first.shell(BOOTSTRAP + "--new")).contains("nothing to do");
             first.invite("", first, second, third);
 
             refuseMistakes();
             joinAtOnce(third);
             keepTheSecret();
+            joinByPassword(third);
             joinDuringAChangeOfThePassword(third);
         }
     }
@@ -98,10 +99,32 @@ class JoinIT {
             assertThat(
                             host.shell(
                                     "fastdp bundle /root/b.tar.gz; tar -xOf /root/b.tar.gz; journalctl; cat /proc/[0-9]*/cmdline || :"))
-                    .contains("--restrict-api")
+                    .contains("--isolate-subnets")
                     .doesNotContain(password, "fastdp_invitation");
             assertThat(host.shell("stat -c %a /etc/fastdp/password")).isEqualTo("600");
         }
+    }
+
+    private void joinByPassword(SystemdHost third) {
+        String settings = third.shell("grep -v PEERS /etc/fastdp/fastdp.env");
+        third.shell("cp /etc/fastdp/password /root/; echo wrong >/root/wrong; " + BOOTSTRAP + "--uninstall");
+        String member = " " + first.address();
+
+        assertRefused(third, BOOTSTRAP + member, "--password-file FILE, or --no-password");
+        assertProblem(third, "--password-file /root/wrong" + member, "refuses this password");
+        assertProblem(third, "--no-password" + member, "use --password-file if the network has a password");
+        assertProblem(
+                third, "--password-file /root/password --range 10.9.0.0/16" + member, "has --ipalloc-range=10.200");
+        third.shell(BOOTSTRAP + "--password-file /root/password" + member);
+
+        assertThat(third.shell("grep -v PEERS /etc/fastdp/fastdp.env")).isEqualTo(settings);
+        third.await("fastdp status connections | grep 'established *encrypted'");
+    }
+
+    private static void assertProblem(SystemdHost host, String options, String message) {
+        assertThat(assertRefused(host, BOOTSTRAP + options, "nothing was installed")
+                        .output())
+                .contains(message);
     }
 
     private void joinDuringAChangeOfThePassword(SystemdHost third) {
@@ -137,6 +160,12 @@ class JoinIT {
         }
         first.shell("echo earlier-password >/root/password; /root/old/bootstrap-node --password-file /root/password"
                 + " --range 10.200.0.0/16 --flags '--restrict-api --isolate-subnets'");
+        assertThat(second.shell(
+                        "echo earlier-password >/root/password; /root/new/bootstrap-node --password-file /root/password "
+                                + first.address()))
+                .contains("does not tell this host all of the network's settings");
+        assertThat(second.shell("cat /etc/fastdp/fastdp.env")).contains("\"--ipalloc-range=10.200.0.0/16\"");
+        second.shell("/root/new/bootstrap-node --uninstall");
         first.shell("/root/new/bootstrap-node");
         first.invite("", second);
         assertThat(second.shell("/root/new/bootstrap-node --join /root/invitation"))
@@ -157,7 +186,7 @@ class JoinIT {
         from.await("ip netns exec pod busybox ping -c 1 " + to.shell(attach));
     }
 
-    private static void assertRefused(SystemdHost host, String command, String message) {
+    private static CommandResult assertRefused(SystemdHost host, String command, String message) {
         String before = host.shell(STATE);
 
         CommandResult result = host.attempt(command);
@@ -165,5 +194,6 @@ class JoinIT {
         assertThat(result.errors()).as(result::toString).contains(message).doesNotContain("fastdp_invitation");
         assertThat(result.status()).isNotZero();
         assertThat(host.shell(STATE)).isEqualTo(before);
+        return result;
     }
 }

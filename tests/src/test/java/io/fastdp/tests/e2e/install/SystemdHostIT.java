@@ -61,7 +61,7 @@ class SystemdHostIT {
         host.shell("dpkg --install /root/fastdp.deb");
         String setting = "{\"dns\": [\"" + NAME_SERVER + "\"]}";
 
-        assertThat(host.shell(BOOTSTRAP + " --docker --flags --ipalloc-init=consensus=1 192.0.2.12"))
+        assertThat(host.shell(BOOTSTRAP + " --docker --no-password --flags --ipalloc-init=consensus=1 192.0.2.12"))
                 .contains("the agent runs", setting);
 
         host.shell("echo '" + setting + "' >/etc/docker/daemon.json; systemctl restart docker");

@@ -98,6 +98,7 @@ class WeaveRouterFlagsTest {
                 config.names(),
                 config.docker(),
                 config.features(),
+                Map.of(),
                 config.logLevel(),
                 Collections.emptySortedMap(),
                 List.of());
