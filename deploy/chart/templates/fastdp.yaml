@@ -16,7 +16,10 @@
 {{- $overridden := or (hasKey $.Values.env .name) (and $settings.passwordSecret (eq .name "WEAVE_PASSWORD")) }}
 {{- if not $overridden }}{{ $env = append $env . }}{{ end }}
 {{- end }}
-{{- range $name, $value := $.Values.env }}{{ $env = append $env (dict "name" $name "value" (toString $value)) }}{{ end }}
+{{- range $name, $value := $.Values.env }}
+{{- /* A secondary network refuses an empty password, and runs unencrypted only without the variable. */}}
+{{- if or (ne $name "WEAVE_PASSWORD") $value }}{{ $env = append $env (dict "name" $name "value" (toString $value)) }}{{ end }}
+{{- end }}
 {{- if eq $container.name "weave" }}
 {{- $derived := dict "NEW_CLUSTER_RANGE" $settings.range "HOST_CNI_BIN_DIR" $settings.binDir "HOST_CNI_CONF_DIR" $settings.confDir }}
 {{- range $name, $value := $derived }}
