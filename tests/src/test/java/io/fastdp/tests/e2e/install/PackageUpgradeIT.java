@@ -17,7 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades two Docker hosts with a real systemd from the latest release by {@code apt install}, during a ping. */
+/**
+ * Upgrades two Docker hosts with a real systemd from the latest release by {@code apt install}, and rolls them back, during
+ * a ping. They have no password, and only the second names the first.
+ */
 @AnyConfiguration(repeatedInMain = false)
 @Thorough
 @Needs({Need.SYSTEMD_ROOT, Need.LATEST_RELEASE, Need.LATEST_ARTIFACTS, Need.TRIAL_RELEASE})
@@ -55,9 +58,13 @@ class PackageUpgradeIT {
         CommandResult doctor = host1.attempt("fastdp doctor");
         assertThat(doctor.errors()).doesNotContain("host2");
         assertThat(doctor.output()).doesNotContain("versions");
+        container(host2, "new").awaitPing(left, this::logs);
+
+        List.of(host1, host2).forEach(PackageUpgradeIT::rollBack);
+
+        container(host1, "last").awaitPing(right, this::logs);
         ping.awaitAnswers(20, this::logs);
         ping.endWithoutLoss(this::logs);
-        container(host2, "new").awaitPing(left, this::logs);
     }
 
     private void installLatestRelease(SystemdHost host) {
@@ -65,7 +72,7 @@ class PackageUpgradeIT {
         host.shell("rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*; cd /tmp\n" + DockerNode.IMAGE);
         host.copy(Releases.latest("fastdp.deb").toString(), "/opt/earlier.deb");
         host.shell("apt install -y /opt/earlier.deb");
-        host.shell("/opt/fastdp/bootstrap-node --docker " + host1.address() + " " + host2.address());
+        host.shell("/opt/fastdp/bootstrap-node --docker " + (host.equals(host1) ? "" : host1.address()));
         assertThat(host.shell("fastdp version")).endsWith("agent  " + Releases.latestVersion());
     }
 
@@ -78,6 +85,13 @@ class PackageUpgradeIT {
 
         assertThat(host.shell("fastdp version").lines())
                 .containsExactly("fastdp " + Releases.trialVersion(), "agent  " + Releases.trialVersion());
+        host.await("fastdp status connections | grep 'established *fastdp'");
+    }
+
+    private static void rollBack(SystemdHost host) {
+        host.shell("dpkg --install /opt/earlier.deb");
+
+        assertThat(host.shell("fastdp version")).endsWith("agent  " + Releases.latestVersion());
         host.await("fastdp status connections | grep 'established *fastdp'");
     }
 

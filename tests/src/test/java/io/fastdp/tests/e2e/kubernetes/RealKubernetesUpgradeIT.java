@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a real Kubernetes cluster from the latest release by {@code kubectl apply}, during a ping. */
+/** Upgrades a real Kubernetes cluster without a password from the latest release, and rolls it back, during a ping. */
 @AnyConfiguration(repeatedInMain = false)
 @Thorough
 @Needs({Need.KUBERNETES, Need.IMAGE, Need.LATEST_RELEASE, Need.LATEST_ARTIFACTS, Need.TRIAL_RELEASE})
@@ -44,12 +44,21 @@ class RealKubernetesUpgradeIT {
         rollOut(Releases.trial("deploy/fastdp.yaml"), Releases.trialVersion());
 
         run("new", 1).awaitPing(client, kubernetes::logs);
+
+        kubernetes.kubectl("-n", "kube-system", "rollout", "undo", "daemonset/weave-net");
+        awaitVersion(Releases.latestVersion());
+
+        run("last", 2).awaitPing(web, kubernetes::logs);
         ping.awaitAnswers(20, kubernetes::logs);
         ping.endWithoutLoss(kubernetes::logs);
     }
 
     private void rollOut(Path manifest, String version) {
         kubernetes.kubectl("apply", "-f", manifest.toString());
+        awaitVersion(version);
+    }
+
+    private void awaitVersion(String version) {
         kubernetes.kubectl("-n", "kube-system", "rollout", "status", "daemonset/weave-net");
         for (int node = 1; node <= 2; node++) {
             assertThat(lab.node(node).fastdp("version").output()).endsWith("agent  " + version + "\n");
