@@ -1,4 +1,5 @@
-# All values are optional: without any, the chart equals deploy/fastdp.yaml. Its objects are in kube-system, whatever the release's namespace.
+# All values are optional: without any, the chart equals deploy/fastdp.yaml with deploy/admission.yaml.
+# Its objects are in kube-system, whatever the release's namespace.
 
 # primary makes fastdp the cluster's pod network. secondary runs it beside another one, as deploy/secondary.yaml does,
 # and adds a NetworkAttachmentDefinition for Multus in the namespace default.
@@ -43,8 +44,16 @@ passwordSecret: ""
 # docs/operate/password.md.
 mountPassword: false
 
-# true adds deploy/admission.yaml, which limits what an agent's token can write. It needs Kubernetes 1.30.
+# The names of nodes that must run no agent, such as a lost host (docs/operate/password.md). If it is null, an upgrade keeps the
+# exclusions of the installed DaemonSet. An empty list removes them.
+excludeNodes: null
+
+# The chart includes deploy/admission.yaml, which limits what an agent's token can write, if the API server has that resource.
+# true also includes it without asking the server, as `helm template` needs.
 admissionPolicy: false
+
+# true leaves that policy out.
+skipAdmissionPolicy: false
 
 # Further flags of `fastdp launch`. They take precedence over the environment.
 args: []

@@ -2,4 +2,4 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../deploy]
-components: [../components/nat]
+components: [../components/admission, ../components/nat]

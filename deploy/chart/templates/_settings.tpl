@@ -51,7 +51,7 @@
 {{- end }}
 {{- end }}
 
-{{- range $name, $value := pick .Values "loadKernelModules" "remove" "hostPID" "monitoring" "admissionPolicy" "mountPassword" }}
+{{- range $name, $value := pick .Values "loadKernelModules" "remove" "hostPID" "monitoring" "admissionPolicy" "skipAdmissionPolicy" "mountPassword" }}
 {{- $text := include "fastdp.boolean" (toString $value) }}
 {{- if $text }}
 {{- $_ := set $settings $name (eq $text "true") }}
@@ -80,6 +80,29 @@
 {{- end }}
 
 {{- toYaml $settings }}
+{{- end }}
+
+{{- /*
+Keeps a DaemonSet's pods off the nodes of the value excludeNodes, in place. Without that value, the exclusions of the
+installed DaemonSet stay, so that an upgrade never readmits a lost node by accident.
+*/ -}}
+{{- define "fastdp.excludeNodes" }}
+{{- $fields := list }}
+{{- if kindIs "invalid" .names }}
+{{- $installed := dict }}
+{{- if .isUpgrade }}{{ $installed = lookup "apps/v1" "DaemonSet" .object.metadata.namespace .object.metadata.name }}{{ end }}
+{{- $terms := dig "spec" "template" "spec" "affinity" "nodeAffinity" "requiredDuringSchedulingIgnoredDuringExecution" "nodeSelectorTerms" list $installed }}
+{{- with first $terms }}{{ $fields = .matchFields }}{{ end }}
+{{- else if kindIs "map" .names }}
+{{- fail "excludeNodes is a map: set it to a list of node names" }}
+{{- else }}
+{{- /* A requirement on a field takes only one value. */}}
+{{- range regexFindAll "[^\\s,]+" (join "," .names) -1 | uniq }}
+{{- $fields = append $fields (dict "key" "metadata.name" "operator" "NotIn" "values" (list .)) }}
+{{- end }}
+{{- end }}
+{{- $required := .object.spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution }}
+{{- with $fields }}{{ $_ := set (first $required.nodeSelectorTerms) "matchFields" . }}{{ end }}
 {{- end }}
 
 {{- /*

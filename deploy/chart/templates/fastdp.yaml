@@ -9,6 +9,7 @@
 {{- if eq $object.kind "DaemonSet" }}
 {{- $pod := $object.spec.template.spec }}
 {{- include "fastdp.fitToHost" (dict "pod" $pod "settings" $settings) }}
+{{- include "fastdp.excludeNodes" (dict "object" $object "names" $.Values.excludeNodes "isUpgrade" $.Release.IsUpgrade) }}
 {{- range $container := concat $pod.initContainers $pod.containers }}
 {{- with $.Values.image }}{{ $_ := set $container "image" . }}{{ end }}
 {{- $env := list }}

@@ -1,4 +1,4 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../k3s]
-components: [../../components/encrypted]
+components: [../../components/admission, ../../components/encrypted]

@@ -1,4 +1,4 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../microk8s]
-components: [../../components/nat]
+components: [../../components/admission, ../../components/nat]

@@ -1,4 +1,4 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../k0s]
-components: [../../components/trusted-lan]
+components: [../../components/admission, ../../components/trusted-lan]

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the Helm chart by rendering it with Helm. */
 @Tag("slow")
@@ -100,9 +102,28 @@ class ChartTest {
     }
 
     @Test
-    void admissionPolicyIsAnOption() throws IOException {
-        assertThat(Manifest.renderChart("admissionPolicy=true")).contains("kind: ValidatingAdmissionPolicyBinding");
-        assertThat(Manifest.renderChart("admissionPolicy=off")).doesNotContain("ValidatingAdmissionPolicy");
+    void admissionPolicyHasTheNameOfItsReleasesMode() {
+        assertThat(Manifest.renderChart("admissionPolicy=true")).contains("policyName: fastdp-primary-chart");
+        assertThat(Manifest.renderChart("admissionPolicy=true", "mode=secondary"))
+                .contains("policyName: fastdp-secondary-chart");
+        assertThat(Manifest.renderChart("admissionPolicy=true", "skipAdmissionPolicy=true"))
+                .doesNotContain("ValidatingAdmissionPolicy");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node3,node4.example", "node3 node4.example node3"})
+    void eachExcludedNodeHasARequirementOfItsOwn(String names) throws IOException {
+        for (String kind : List.of("remove=false", "remove=true")) {
+            var required = Manifest.parse(Manifest.renderChart(kind, "excludeNodes=" + names))
+                    .pod()
+                    .getAffinity()
+                    .getNodeAffinity()
+                    .getRequiredDuringSchedulingIgnoredDuringExecution();
+
+            assertThat(required.getNodeSelectorTerms().get(0).getMatchFields())
+                    .extracting(field -> field.getOperator() + field.getValues())
+                    .containsExactly("NotIn[node3]", "NotIn[node4.example]");
+        }
     }
 
     @Test
@@ -144,7 +165,10 @@ class ChartTest {
     }
 
     @Test
-    void theOverlaysCopyOfTheRemovalManifestIsCurrent() {
+    void theOverlaysCopiesOfManifestsAreCurrent() {
+        assertThat(Manifest.DEPLOY.resolveSibling("overlays/components/admission/admission.yaml"))
+                .as("run: cp deploy/admission.yaml overlays/components/admission/")
+                .hasSameTextualContentAs(Manifest.DEPLOY.resolve("admission.yaml"));
         assertThat(Manifest.DEPLOY.resolveSibling("overlays/remove/default/remove.yaml"))
                 .as("run: cp deploy/remove.yaml overlays/remove/default/")
                 .hasSameTextualContentAs(Manifest.DEPLOY.resolve("remove.yaml"));

@@ -18,6 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,7 +78,13 @@ class RealKubernetesOverlaysIT {
                 .orFail()
                 .output();
 
-        assertThat(sorted(rendered))
+        // The chart includes the policy only if an API server has the resource.
+        Map<Boolean, List<String>> byIsPolicy = Stream.of(rendered.split("(?m)^---\n"))
+                .collect(Collectors.partitioningBy(each -> each.contains("kind: ValidatingAdmissionPolicy")));
+        boolean isConfiguration = values[0].startsWith("configuration=");
+
+        assertThat(byIsPolicy.get(true)).as(overlay.toString()).hasSize(isConfiguration ? 2 : 0);
+        assertThat(sorted(String.join("---\n", byIsPolicy.get(false))))
                 .as(overlay.toString())
                 .containsExactlyInAnyOrderElementsOf(sorted(Manifest.renderChart(values)));
     }

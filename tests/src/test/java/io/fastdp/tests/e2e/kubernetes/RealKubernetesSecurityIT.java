@@ -12,6 +12,7 @@ import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.manual.Page;
 import io.fastdp.tests.lab.manual.Terminal;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.Need;
 import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
@@ -81,6 +82,35 @@ class RealKubernetesSecurityIT {
         if (!Environment.encryptedOverlay().equals("sleeve")) {
             pings.forEach(ping -> ping.endWithoutLoss(kubernetes::logs));
         }
+    }
+
+    @Test
+    @Needs(Need.HELM)
+    void helmKeepsALostNodeExcludedAndAddsItsPolicyBesideOthers() throws IOException {
+        RealKubernetes kubernetes = RealKubernetes.start(lab, 1);
+        Terminal terminal = kubernetes.workstation();
+        terminal.paste(
+                "cd '%s'; PATH='%s':$PATH".formatted(Environment.installation().getParent(), Need.HELM.location()));
+        terminal.paste("""
+                kubectl apply -f deploy/admission.yaml
+                kubectl -n kube-system create secret generic fastdp-password --from-literal=password=%s
+                helm install fastdp deploy/chart -n kube-system --set configuration=encrypted
+                """.formatted(Configuration.PASSWORD));
+        List<Page.Block> steps =
+                Page.read("docs/operate/password.md").from("A host was lost").blocks();
+        String daemonSet =
+                "kubectl -n kube-system get daemonset weave-net -o jsonpath='{.spec..matchFields} {..secretName}'";
+
+        terminal.paste(steps.get(0).commands());
+        terminal.paste("helm upgrade fastdp deploy/chart -n kube-system --reuse-values");
+        assertThat(terminal.paste(daemonSet)).contains("node3");
+        terminal.paste(steps.get(1).commands());
+        terminal.paste(steps.get(2).commands());
+
+        assertThat(terminal.paste(daemonSet)).contains("node3", "fastdp-password-");
+        assertThat(terminal.paste("helm get values fastdp -n kube-system")).contains("excludeNodes: node3");
+        assertThat(terminal.paste("kubectl get validatingadmissionpolicybindings"))
+                .contains("fastdp-primary-chart");
     }
 
     private static void awaitEvent(Path watched, String type) {
