@@ -3,8 +3,8 @@ package io.fastdp.agent.cli.install;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.fastdp.base.process.ChildProcess;
-import io.fastdp.diagnostics.doctor.reading.OpenMesh;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -41,7 +41,15 @@ record InstallHost(Path root, boolean live, Programs programs, Addresses address
                 root.orElse(Path.of("/")),
                 root.isEmpty(),
                 InstallHost::runFromPath,
-                root.isEmpty() ? () -> OpenMesh.hostAddresses(NetlinkKernel.host()) : List::of);
+                root.isEmpty() ? InstallHost::kernelAddresses : List::of);
+    }
+
+    private static List<InetAddress> kernelAddresses() throws IOException {
+        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+            return route.addresses().list().stream()
+                    .map(each -> each.prefix().address())
+                    .toList();
+        }
     }
 
     /** Searches the PATH, so that the program is the one that the script runs. */

@@ -54,10 +54,6 @@ record InstallPlan(ServiceConfig config, List<InstallCheckResult> notices) {
         }
         notices.addAll(SystemChecks.run(host, options, launch));
         notices.addAll(NetworkChecks.run(host, options, launch));
-        // An environment file that cannot be read may have a password.
-        if (present.isPresent() && !hasPassword) {
-            NetworkChecks.openMesh(host, launch).ifPresent(notices::add);
-        }
         notices.addAll(replace ? weave.mismatches(options, next) : weave.conflicts());
         return new InstallPlan(next, List.copyOf(notices));
     }

@@ -1,18 +1,13 @@
 package io.fastdp.agent.cli.install;
 
-import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.controller.addressing.RouteOverlap;
 import io.fastdp.controller.addressing.RouteOverlap.HostRoute;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.device.DeviceNames;
-import io.fastdp.diagnostics.doctor.reading.OpenMesh;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.route.IpPrefix;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,32 +42,6 @@ final class NetworkChecks {
         config.ipam().range().flatMap(checks::overlap).ifPresent(notices::add);
         checks.mtu().ifPresent(notices::add);
         return notices;
-    }
-
-    /** Returns a note if an agent that has no password would listen on a public address. */
-    static Optional<InstallCheckResult> openMesh(InstallHost host, LaunchConfig config) {
-        String fix = "create a password with '(umask 077; /opt/fastdp/bin/fastdp new-password >FILE)', and run"
-                + " bootstrap-node with --password-file FILE on every node";
-        List<IpPrefix> ranges = new ArrayList<>();
-        config.ipam().range().ifPresent(range -> ranges.add(range.prefix()));
-        config.ipam().ipv6().ifPresent(range -> ranges.add(range.prefix()));
-        String name = config.mesh().host().orElse("::");
-        if (!host.live() && !InetAddresses.isInetAddress(name)) {
-            return Optional.empty(); // only the host that runs the image can resolve the name
-        }
-        try {
-            InetAddress given = InetAddress.getByName(name);
-            // Java's sockets listen on IPv6, too, if they are bound to 0.0.0.0.
-            InetAddress bound = given.isAnyLocalAddress() ? InetAddresses.forString("::") : given;
-            return Optional.of(OpenMesh.publicAddresses(bound, host.addresses().list(), ranges))
-                    .filter(open -> !open.isEmpty())
-                    .map(open -> InstallCheckResult.note(OpenMesh.describe(open), fix));
-        } catch (IOException e) {
-            return Optional.of(InstallCheckResult.note(
-                    "the mesh has no password, and whether it listens on a public address is unknown: "
-                            + e.getMessage(),
-                    fix));
-        }
     }
 
     private Optional<InstallCheckResult> forwarding() {

@@ -3,17 +3,14 @@ package io.fastdp.agent.cli.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.terminal.UsageException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +37,6 @@ class InstallPlanTest {
     private final Map<String, String> commands = new HashMap<>();
 
     private boolean live;
-    private List<InetAddress> addresses = List.of();
 
     @BeforeEach
     void createAHealthyHost() throws IOException {
@@ -256,57 +252,6 @@ class InstallPlanTest {
         assertThat(notices("--replace-weave", NO_RANGE)).hasSize(1);
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "'' | addresses 11.0.0.1, 2a00::1:",
-                "FASTDP_FLAGS=--host=0.0.0.0 | addresses 11.0.0.1, 2a00::1:",
-                "FASTDP_FLAGS=--host=11.0.0.1 | address 11.0.0.1:",
-                "FASTDP_FLAGS=--host=2a00::1 | address 2a00::1:",
-                "FASTDP_FLAGS=--ipalloc-range=11.0.0.0/16 | address 2a00::1:",
-                "IPALLOC_RANGE6=2a00::/64 | address 11.0.0.1:"
-            })
-    void aPublicAddressWithoutAPasswordIsANote(String setting, String named) throws Exception {
-        givePublicAddresses();
-        write(ServiceConfig.FILE, setting);
-
-        assertThat(plan().notices()).singleElement().satisfies(note -> {
-            assertThat(note.blocking()).isFalse();
-            assertThat(note.what()).contains("no password", named);
-            assertThat(note.fix()).contains("fastdp new-password", "--password-file");
-        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "FASTDP_FLAGS=--host=192.168.0.1",
-                "FASTDP_FLAGS=--password=secret",
-                "WEAVE_PASSWORD=secret",
-                "WEAVE_PASSWORD_FILE=/etc/fastdp/password"
-            })
-    void anInstalledPasswordOrAPrivateListenerNeedsNoNote(String setting) throws Exception {
-        givePublicAddresses();
-        write(ServiceConfig.FILE, setting);
-
-        assertThat(notices()).isEmpty();
-    }
-
-    @Test
-    void aNewPasswordNeedsNoNote() throws Exception {
-        givePublicAddresses();
-        write("secret", "secret");
-
-        assertThat(notices("--password-file=" + root.resolve("secret"))).isEmpty();
-    }
-
-    private void givePublicAddresses() {
-        addresses = Stream.of("192.168.0.1", "11.0.0.1", "2a00::1")
-                .map(InetAddresses::forString)
-                .toList();
-    }
-
     private void boot() throws IOException {
         live = true;
         Files.createDirectories(root.resolve("run/systemd/system"));
@@ -314,7 +259,7 @@ class InstallPlanTest {
 
     private InstallPlan plan(String... options) throws IOException, UsageException {
         InstallHost host = new InstallHost(
-                root, live, command -> Optional.ofNullable(commands.get(String.join(" ", command))), () -> addresses);
+                root, live, command -> Optional.ofNullable(commands.get(String.join(" ", command))), List::of);
         return InstallPlan.of(host, InstallOptions.of(InstallOptions.parse(List.of(options))));
     }
 
