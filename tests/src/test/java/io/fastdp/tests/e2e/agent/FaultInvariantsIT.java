@@ -146,6 +146,8 @@ class FaultInvariantsIT {
 
     private void breakHosts(PlanRun run) {
         Host first = run.cluster().host(1);
+        first.node().fastdp("connect", run.cluster().stranger().address()).orFail();
+        expect(run, () -> run.cluster().stranger().check(run.cluster().violations()), Kind.STRANGER);
         restartWithout(run, Feature.DIRECT_ROUTING, Feature.EBPF, Feature.NO_SOURCE_GUARD);
         drop(first.toString(), "udp dport 6784");
         expect(

@@ -70,6 +70,7 @@ public final class PlanRun implements AutoCloseable {
             cluster.journal().note("  skipped, because " + e.getMessage());
         }
         cluster.wire().check(cluster.violations());
+        cluster.stranger().check(cluster.violations());
         guests.checkTarget();
     }
 

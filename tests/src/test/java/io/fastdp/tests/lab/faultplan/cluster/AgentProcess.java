@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class AgentProcess {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
 
+    /** Hosts that all dial from new addresses need this setting. Unlike the flag, the latest release ignores it. */
+    private static final String ADMIT_SECOND_ADDRESSES = "ADMIT=172.17.1.0/24";
+
     /** The mounts are private to the agent, because {@code ip netns exec} creates a mount namespace. */
     private static final String WRAPPER = """
             set -e; run=$1; exec >>"$2" 2>&1; shift 2
@@ -40,6 +43,7 @@ public final class AgentProcess {
     private final Host host;
     private @Nullable RunningCommand process;
     private boolean paused;
+    private volatile boolean admitsByAddress;
 
     AgentProcess(FaultCluster cluster, Host host) {
         this.cluster = cluster;
@@ -58,6 +62,11 @@ public final class AgentProcess {
         return isRunning() && !paused;
     }
 
+    /** Whether the agent that was started last must refuse unknown addresses. Any thread may ask. */
+    boolean admitsByAddress() {
+        return admitsByAddress;
+    }
+
     /** Boots the host and starts or resumes the agent, as far as that is needed. It does not wait for the agent. */
     public void launch() {
         if (isRunning()) {
@@ -67,11 +76,12 @@ public final class AgentProcess {
         if (!host.isOn()) {
             host.boot();
         }
+        admitsByAddress = host.isCurrent() && !host.has(Feature.PASSWORD);
         process = host.node().start("agent", command().toArray(String[]::new));
     }
 
     private List<String> command() {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", WRAPPER, "sh"));
+        List<String> command = new ArrayList<>(List.of("env", ADMIT_SECOND_ADDRESSES, "sh", "-c", WRAPPER, "sh"));
         command.addAll(List.of(
                 host.runDirectory().toString(),
                 cluster.journal()

@@ -46,6 +46,7 @@ public final class FaultCluster implements AutoCloseable {
     private final Containers containers = new Containers(this);
     private final BackgroundTraffic traffic = new BackgroundTraffic(this);
     private final Journal journal;
+    private final Stranger stranger;
 
     /** Creates hosts that are still switched off. */
     public FaultCluster(int size, Set<Feature> features, Journal journal) {
@@ -53,6 +54,7 @@ public final class FaultCluster implements AutoCloseable {
         for (int number = 1; number <= size; number++) {
             hosts.add(new Host(this, number, features));
         }
+        stranger = new Stranger(this);
     }
 
     /** Returns a host by its number, which starts at 1. */
@@ -108,6 +110,10 @@ public final class FaultCluster implements AutoCloseable {
         return underlay;
     }
 
+    public Stranger stranger() {
+        return stranger;
+    }
+
     public WireTap wire() {
         return wire;
     }
@@ -131,6 +137,7 @@ public final class FaultCluster implements AutoCloseable {
     @Override
     public void close() {
         try (lab) {
+            stranger.close();
             traffic.close();
             wire.close();
             containers.all().forEach(Container::destroy);

@@ -14,6 +14,7 @@ public record Violation(Kind kind, String detail) {
         LOSS,
         ISOLATION,
         CLEARTEXT,
+        STRANGER,
         NAME,
         GUEST,
         FLOW_HISTORY,
