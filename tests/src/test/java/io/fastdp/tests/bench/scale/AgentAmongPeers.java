@@ -154,6 +154,9 @@ record AgentAmongPeers(Variant variant, int nodes, int pods) {
         List<String> flags = new ArrayList<>(
                 List.of("--no-discovery", "--ipalloc-init=" + seeds(), "--ipalloc-range6=" + Lab.IPV6_RANGE));
         Stream.of(variant.flags.split(" ")).filter(flag -> !flag.isEmpty()).forEach(flags::add);
+        if (program.equals(Environment.program())) { // The latest release admits every host.
+            flags.add("--admit=" + node.lab().node(2).address());
+        }
         Agent agent = Agent.launch(program, node, List.of(), flags.toArray(String[]::new));
         agent.awaitAnswer();
         Await.until(

@@ -48,6 +48,7 @@ class KubernetesScaleBench {
                     "IPALLOC_RANGE6=" + Lab.IPV6_RANGE,
                     "WEAVE_NO_FASTDP=1",
                     "CONN_LIMIT=0",
+                    "ADMIT=" + cluster.lab().node(2).address(),
                     "EXTRA_ARGS=--no-discovery");
             agent.awaitReady();
             Await.until(

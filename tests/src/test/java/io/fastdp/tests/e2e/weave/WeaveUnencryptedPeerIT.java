@@ -45,7 +45,10 @@ class WeaveUnencryptedPeerIT {
     void start() throws IOException {
         lab = Lab.open();
         node = lab.node(1);
-        agent = node.launch(List.of(lab.node(2)), "--ipalloc-init=consensus=1");
+        agent = node.launch(
+                List.of(lab.node(2)),
+                "--ipalloc-init=consensus=1",
+                "--admit=" + lab.node(3).address());
         theirs = SimulatedWeavePeer.pod(lab.node(2), "theirs", "10.32.2.1/12");
         peer = new SimulatedWeavePeer(lab.node(2), "theirs", SimulatedWeavePeer.BOTH, "");
         agent.awaitReady();

@@ -13,9 +13,13 @@ import io.fastdp.odp.TunnelKey;
 import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportSpec;
 import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.StaticFlowDatapath;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.util.List;
@@ -70,6 +74,20 @@ public final class WeaveLeftovers {
                 .ethernet(MacAddress.of(1), MacAddress.BROADCAST, REMOTE, MacAddress.BROADCAST)
                 .build();
         return FlowPut.of(match, List.of(new Action.SetTunnel(tunnel), new Action.Output(vxlan.number())));
+    }
+
+    /** Leaves the conntrack entry of sleeve's heartbeats between the router and a neighbour. */
+    public static void exchangeHeartbeat(Node node, Node neighbour) {
+        try (DatagramSocket ours = node.inside(() -> new DatagramSocket(6783));
+                DatagramSocket theirs = neighbour.inside(() -> new DatagramSocket(6783))) {
+            DatagramPacket heartbeat = new DatagramPacket(new byte[1], 1, InetAddress.getByName(node.address()), 6783);
+            theirs.send(heartbeat);
+            ours.setSoTimeout((int) Lab.COMMAND_LIMIT.toMillis());
+            ours.receive(heartbeat);
+            ours.send(heartbeat);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public static void on(Node node) throws IOException {
