@@ -12,9 +12,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The result of {@code docker inspect} for a container. Immutable. */
+/**
+ * The result of {@code docker inspect} for a container. Immutable.
+ *
+ * @param image the id of its image; empty for a container that Podman runs from a directory
+ */
 public record ContainerInfo(
-        String id, String name, State state, Config config, HostConfig hostConfig, NetworkSettings networkSettings)
+        String id,
+        String name,
+        String image,
+        State state,
+        Config config,
+        HostConfig hostConfig,
+        NetworkSettings networkSettings)
         implements Capitalized {
     private static final String VARIABLE = "WEAVE_CIDR=";
 
@@ -31,6 +41,9 @@ public record ContainerInfo(
     record State(int pid, String error) implements Capitalized {}
 
     record Config(String hostname, String domainname, List<String> env) implements Capitalized {}
+
+    /** The result of {@code docker inspect} for an image. */
+    record Image(Config config) implements Capitalized {}
 
     /** A mode of {@code container:ID} shares that container's namespace. */
     public record HostConfig(String networkMode, String ipcMode, String pidMode, RestartPolicy restartPolicy)
@@ -80,16 +93,29 @@ public record ContainerInfo(
                 .collect(Collectors.toSet());
     }
 
+    private Optional<String> variable() {
+        return config.env().stream().filter(each -> each.startsWith(VARIABLE)).reduce((first, last) -> last);
+    }
+
+    /**
+     * Whether the image sets {@code WEAVE_CIDR} as the container has it. A runtime merges the image's variables with the
+     * operator's, and does not record where each has come from.
+     */
+    boolean inheritsVariableFrom(Image source) {
+        // Podman removes white space before a variable's name.
+        return source.config().env().stream()
+                .map(String::stripLeading)
+                .anyMatch(each -> variable().equals(Optional.of(each)));
+    }
+
     /**
      * Returns the addresses that the container requests through {@code WEAVE_CIDR}, if any.
      *
      * @throws IllegalArgumentException if the value or the network mode is unsuitable, with a message for the operator
      */
     List<RequestedAddress> requestedAddresses() {
-        Optional<String> value = config.env().stream()
-                .filter(each -> each.startsWith(VARIABLE))
-                .map(each -> each.substring(VARIABLE.length()).strip())
-                .reduce((first, last) -> last);
+        Optional<String> value = 
+                variable().map(each -> each.substring(VARIABLE.length()).strip());
         if (value.isEmpty() || value.get().equals("none")) {
             return List.of();
         }

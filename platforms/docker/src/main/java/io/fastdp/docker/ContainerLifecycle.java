@@ -50,7 +50,8 @@ import org.slf4j.LoggerFactory;
  * addresses. Docker knows nothing of the overlay, and the container is already running when it gets its interface:
  *
  * <ol>
- *   <li>The {@code start} event leads to {@link #inspect}, which finds the variable.
+ *   <li>The {@code start} event leads to {@link #inspect}, which finds the variable. It counts only if the operator
+ *       has set it, and not the container's image.
  *   <li>{@link #attach} allocates free addresses or reserves the specified ones. It creates the interface {@code ethwe}
  *       in the container's network namespace, as {@code fastdp attach} does. A failure is logged and shown by {@code
  *       fastdp status}.
@@ -70,6 +71,8 @@ final class ContainerLifecycle {
 
     /** A container that is restarted within this time keeps its addresses. */
     private static final Duration RELEASE_DELAY = Duration.ofSeconds(30);
+
+    private static final Duration IMAGE_RETRY_DELAY = Duration.ofSeconds(5);
 
     /** The states in which a container has a process, or is about to have one again. Only Podman has the last one. */
     private static final Set<String> LIVE_STATES = Set.of("running", "paused", "restarting", "stopping");
@@ -239,13 +242,20 @@ final class ContainerLifecycle {
         List<RequestedAddress> wanted;
         try {
             wanted = container.requestedAddresses();
+            if (wanted.isEmpty()) {
+                return;
+            }
+            requireOperatorsVariable(container);
         } catch (IllegalArgumentException e) {
             failed(container, e);
             return;
-        }
-        if (wanted.isEmpty()) {
+        } catch (IOException e) {
+            // One unreadable image must not hold up the events of other containers.
+            failed(container, e);
+            attachLater(run);
             return;
         }
+        problems.remove(container.id());
         CompletableFuture<List<Inet4Address>> result = attachInterfaces(container, wanted);
         run.attaching = Optional.of(result);
         var unused = result.whenCompleteAsync(
@@ -262,6 +272,28 @@ final class ContainerLifecycle {
                     }
                 },
                 thread);
+    }
+
+    private void requireOperatorsVariable(ContainerInfo container) throws IOException {
+        if (container.image().isEmpty()) {
+            return;
+        }
+        ContainerInfo.Image image = docker.image(container.image())
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "its image was removed, so it is unknown who set the variable; recreate the container"));
+        if (container.inheritsVariableFrom(image)) {
+            throw new IllegalArgumentException("its image sets that value, and an image may not choose its network;"
+                    + " run the container with '-e WEAVE_CIDR=none', or with a value that differs from the image's");
+        }
+    }
+
+    private void attachLater(Running run) {
+        Runnable retry = () -> {
+            if (run.equals(running.get(run.container.id()))) {
+                attach(run);
+            }
+        };
+        var unused = thread.schedule(retry, IMAGE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Each isolated network gets an interface of its own. Cancelling the result cancels those that are not ready. */
@@ -292,8 +324,9 @@ final class ContainerLifecycle {
 
     private void failed(ContainerInfo container, Throwable reason) {
         String line = "container " + container.name() + " has WEAVE_CIDR but is not attached: " + reason.getMessage();
-        LOG.warn("Docker {}", line);
-        problems.put(container.id(), line);
+        if (!line.equals(problems.put(container.id(), line))) {
+            LOG.warn("Docker {}", line);
+        }
     }
 
     /** Reconciles the container's DNS names. Names that {@code dns-add} gave to its addresses are kept. */

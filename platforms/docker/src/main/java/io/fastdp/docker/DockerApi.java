@@ -52,6 +52,11 @@ public final class DockerApi {
         return object("/containers/" + escaped + "/json", ContainerInfo.class);
     }
 
+    /** Inspects the image with this id; empty if there is none. */
+    Optional<ContainerInfo.Image> image(String id) throws IOException {
+        return object("/images/" + id + "/json", ContainerInfo.Image.class);
+    }
+
     /** Podman leaves paused containers out of this list. */
     public List<ContainerInfo.Summary> runningContainers() throws IOException {
         return list("/containers/json", ContainerInfo.Summary.class);

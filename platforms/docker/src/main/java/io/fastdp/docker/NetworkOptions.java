@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The options of this host's Docker networks ({@code --opt}). Docker sends them only when it creates a network, and cannot be
- * asked while it starts containers after a reboot, so a file keeps those that concern interfaces. Earlier releases ignored
- * all options, so none is refused, and their networks stay as they are. Thread-safe.
+ * asked while it starts containers after a reboot, so a file keeps those that concern interfaces. Thread-safe.
  */
 final class NetworkOptions {
     private static final String MTU = "com.docker.network.driver.mtu";
@@ -60,6 +59,19 @@ final class NetworkOptions {
         established.addAll(byId.keySet());
     }
 
+    /** Refuses the options of a new network if they ask for encryption while it is off. */
+    void check(Map<String, String> options) throws IOException {
+        if (lacksEncryption(options)) {
+            throw new IOException("the option " + ENCRYPTED + " needs a password, and this host's agent has none:"
+                    + " give all agents one (docs/operate/password.md), or omit the option");
+        }
+    }
+
+    private boolean lacksEncryption(Map<String, String> options) {
+        return !hasPassword
+                && !NO.matcher(options.getOrDefault(ENCRYPTED, "no").strip()).matches();
+    }
+
     synchronized void created(String id, Map<String, String> options) {
         Optional<Integer> mtu = read(
                 options,
@@ -91,7 +103,7 @@ final class NetworkOptions {
                 .filter(yes -> yes || NO.matcher(text).matches());
     }
 
-    /** Forgets the removed networks, and finds those that ask for encryption while it is off. */
+    /** Forgets the removed networks, and finds those that ask for encryption although it has been turned off. */
     synchronized void listed(List<DockerNetwork> networks) {
         Set<String> ids = networks.stream().map(DockerNetwork::id).collect(Collectors.toSet());
         if (byId.keySet().removeAll(Sets.difference(established, ids))) {
@@ -100,10 +112,7 @@ final class NetworkOptions {
         established.clear();
         established.addAll(ids);
         List<String> found = networks.stream()
-                .filter(each -> !hasPassword
-                        && each.isOurs()
-                        && !NO.matcher(each.options().getOrDefault(ENCRYPTED, "no"))
-                                .matches())
+                .filter(each -> each.isOurs() && lacksEncryption(each.options()))
                 .map(each -> "Docker network " + LogMessageFormatter.singleLine(each.name()) + " has the option "
                         + ENCRYPTED
                         + ", but its traffic is not encrypted: give all agents a password (docs/operate/security.md)")

@@ -222,6 +222,7 @@ final class NetworkPlugin {
         for (NetworkPool pool : call.pools()) {
             creating.asMap().keySet().removeIf(id -> id.startsWith("weave-" + pool.pool() + "-"));
         }
+        options.check(call.options().given());
         for (NetworkPool pool : driver.equals("weave") ? List.<NetworkPool>of() : call.pools()) {
             if (!pool.addressSpace().equals(ADDRESS_SPACE)) {
                 throw new IOException(

@@ -14,6 +14,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContainerLifecycleTest {
     private static final String ID = "a".repeat(64);
@@ -120,6 +122,49 @@ class ContainerLifecycleTest {
             containers.handle(removal, ID);
             assertThat(bridge.held).as(removal).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WEAVE_CIDR=net:default", " WEAVE_CIDR=net:default"})
+    void variableOfTheImageAttachesNothing(String inImage) throws IOException {
+        startWithVariable(FakeDocker.imageWith(inImage));
+
+        assertThat(bridge.held).containsOnlyKeys(ID);
+        assertThat(containers.problems()).singleElement().asString().contains("its image sets that value");
+    }
+
+    @Test
+    void operatorOverridesTheVariableOfTheImage() throws IOException {
+        startWithVariable(FakeDocker.imageWith("WEAVE_CIDR=net:10.32.1.0/24"));
+
+        assertThat(bridge.held).containsKey("docker-env:" + ID);
+    }
+
+    @Test
+    void containerWhoseImageIsGoneIsNotAttached() throws IOException {
+        startWithVariable("404 Not Found\r\n\r\n");
+
+        assertThat(bridge.held).containsOnlyKeys(ID);
+        assertThat(containers.problems()).singleElement().asString().contains("its image was removed");
+    }
+
+    @Test
+    void containerIsAttachedOnceItsImageCanBeRead() throws IOException {
+        startWithVariable("500 Internal Server Error\r\n\r\nbusy");
+        assertThat(bridge.held).containsOnlyKeys(ID);
+
+        docker.image = FakeDocker.imageWith("TERM=dumb");
+        List.copyOf(thread.getQueue()).forEach(Runnable::run);
+
+        assertThat(bridge.held).containsKey("docker-env:" + ID);
+        assertThat(containers.problems()).isEmpty();
+    }
+
+    private void startWithVariable(String image) throws IOException {
+        docker.variable = "WEAVE_CIDR=net:default";
+        docker.image = image;
+        docker.states.put(ID, "running");
+        containers.handle("start", ID);
     }
 
     /** Returns the containers that one sweep reports as stopped. */

@@ -25,6 +25,9 @@ final class FakeDocker implements AutoCloseable {
     /** The environment variable that all containers have. */
     volatile String variable = "TERM=dumb";
 
+    /** The status and body of the response about the image that all containers have. */
+    volatile String image = imageWith("TERM=dumb");
+
     private final Path socket;
     private final ServerSocketChannel server;
 
@@ -32,6 +35,10 @@ final class FakeDocker implements AutoCloseable {
         this.socket = socket;
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
         Threads.start("fake-docker", this::serve);
+    }
+
+    static String imageWith(String variable) {
+        return "200 OK\r\n\r\n{\"Config\":{\"Env\":[\"%s\"]}}".formatted(variable);
     }
 
     private void serve() {
@@ -54,11 +61,14 @@ final class FakeDocker implements AutoCloseable {
                     .map(each -> "{\"Id\":\"%s\",\"State\":\"%s\"}".formatted(each.getKey(), each.getValue()))
                     .collect(Collectors.joining(",", "200 OK\r\n\r\n[", "]"));
         }
+        if (path.equals("/images/sha256:1/json")) {
+            return image;
+        }
         String id = path.split("/", -1)[2];
         String state = states.get(id);
         return state == null
                 ? "404 Not Found\r\n\r\n"
-                : "200 OK\r\n\r\n{\"Id\":\"%s\",\"State\":{\"Pid\":%d},\"Config\":{\"Env\":[\"%s\"]}}"
+                : "200 OK\r\n\r\n{\"Id\":\"%s\",\"Image\":\"sha256:1\",\"State\":{\"Pid\":%d},\"Config\":{\"Env\":[\"%s\"]}}"
                         .formatted(id, state.equals("exited") ? 0 : 42, variable);
     }
 

@@ -19,6 +19,7 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,6 +166,29 @@ class NetworkPluginTest {
                         Attachment.macOf(ADDRESS.address()),
                         Optional.ofNullable(expectedMtu));
         assertThat(call("NetworkDriver.Join", request).contains("224.0.0.0")).isEqualTo(hasRoute);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false, false", "true, false, false", "perhaps, false, false", "false, false, true", "'', true, true"})
+    void encryptedNetworkNeedsAPassword(String value, boolean hasPassword, boolean isCreated) {
+        plugin = new NetworkPlugin(
+                endpoints, new NetworkSubnets(), IsolatedSubnets.NONE, new NetworkOptions(file, true, hasPassword));
+
+        String response = call(
+                "NetworkDriver.CreateNetwork",
+                "'NetworkID':'n1','Options':{'com.docker.network.generic':{'encrypted':'" + value + "'}}");
+
+        assertThat(response).startsWith(isCreated ? "{}" : "{'Err':'the option encrypted needs a password");
+    }
+
+    @Test
+    void existingEncryptedNetworkIsReportedWithoutAPassword() throws IOException {
+        NetworkOptions options = new NetworkOptions(file, true, false);
+
+        options.listed(List.of(ContainerInfoTest.json("'Name':'old','Driver':'fastdp','Options':{'encrypted':''}")
+                .asLenient(DockerNetwork.class)));
+
+        assertThat(options.problems()).singleElement().asString().contains("old has the option encrypted");
     }
 
     @Test

@@ -53,12 +53,32 @@ class DockerPluginIT {
     }
 
     @Test
-    @NotInMain("It expects the warning about a missing password.")
+    @NotInMain("It needs an agent without a password.")
+    void encryptedNetworkIsRefusedWithoutAPassword() {
+        String create = "docker " + DockerNode.CREATE_NETWORK + "--subnet 10.45.3.0/24 --opt encrypted secret";
+
+        assertThat(one.shell(create).errors()).contains("the option encrypted needs a password");
+
+        assertThat(one.docker("network ls")).doesNotContain("secret");
+    }
+
+    @Test
+    void imageDoesNotAttachItsContainer() {
+        two.run("source", "--network none");
+        two.docker("commit -c 'ENV WEAVE_CIDR=ip:10.32.8.9/12' source foreign");
+
+        two.docker("run -d --stop-timeout 0 --name sandbox --network none foreign");
+
+        two.await("fastdp status", "sandbox has WEAVE_CIDR but is not attached: its image");
+        assertThat(two.docker("exec sandbox ip address")).doesNotContain("ethwe");
+        two.docker("rm -f source sandbox");
+    }
+
+    @Test
     void optionsTakeEffectAndMulticastFollowsAContainerToAnotherNetwork() {
         one.docker(DockerNode.CREATE_NETWORK
-                + "--subnet 10.45.1.0/24 --opt works.weave.multicast=false --opt encrypted quiet");
+                + "--subnet 10.45.1.0/24 --opt works.weave.multicast=false quiet");
         one.docker(DockerNode.CREATE_NETWORK + "--subnet 10.45.2.0/24 --opt com.docker.network.driver.mtu=1200 small");
-        one.await("fastdp status", "Docker network quiet has the option encrypted, but");
         one.run("mover", "--network quiet");
         one.docker("network connect lab mover");
         one.docker("network connect small mover");
@@ -70,7 +90,6 @@ class DockerPluginIT {
         one.await("docker exec mover ip route get 239.1.1.1", "src 10.45.2.");
         one.docker("rm -f mover");
         one.docker("network rm quiet small");
-        one.await("fastdp status | grep -c 'option encrypted' | sed s/^0/none/", "none");
     }
 
     @Smoke
