@@ -16,13 +16,17 @@ import io.fastdp.controller.bridge.DeviceReconciler;
 import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.device.RepairBackoff;
 import io.fastdp.controller.gateway.HostGateway;
+import io.fastdp.controller.gateway.RoutedFilter;
 import io.fastdp.controller.neighbour.ProbeReplyFilter;
 import io.fastdp.controller.startup.DeviceSetupContext;
+import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,7 +73,12 @@ record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding)
         }
         devices.dataPath().follow(attached);
         Attacher attacher = devices.attacher();
-        HostGateway gateway = agent.parts.add(HostGateway.open(agent.config, agent.kernel, attacher));
+        RoutedFilter routed =
+                new RoutedFilter(agent.config, agent.kernel, forwarding.members()::nodeAddresses, agent.problems);
+        boolean hasCniPlugin = agent.config.listeners().cni().isPresent()
+                && Files.exists(Path.of(CniDirectories.USUAL.plugins(), "weave-net"));
+        HostGateway gateway =
+                agent.parts.add(HostGateway.open(agent.config, agent.kernel, attacher, routed, hasCniPlugin));
         return new HostBridge(reconciler, attacher, attached, gateway);
     }
 

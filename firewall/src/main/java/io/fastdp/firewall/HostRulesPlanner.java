@@ -12,6 +12,7 @@ import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,9 @@ final class HostRulesPlanner {
         return new HostRules(
                 input(options, facts.dns()),
                 forward(options),
-                options.expectPolicy() ? Optional.empty() : Optional.of(expose(networks)),
+                options.expectPolicy()
+                        ? Optional.empty()
+                        : Optional.of(expose(networks, facts.routed(), IpVersion.IPV4)),
                 Masquerading.joinedBridgeExemption(options, facts.joined()),
                 Masquerading.ipv4Rules(options, networks, facts.services(), facts.bridged()),
                 Masquerading.exemptSet(options, facts.owned()));
@@ -50,7 +53,11 @@ final class HostRulesPlanner {
      * dropped while that controller is in charge.
      */
     static HostRules ipv6(
-            RuleOptions options, HostRulesReconciler.Ipv6State facts, boolean joined, List<IpPrefix> bridged) {
+            RuleOptions options,
+            HostRulesReconciler.Ipv6State facts,
+            boolean joined,
+            List<IpPrefix> bridged,
+            List<RoutedAccess> routed) {
         List<FilterRule> input = new ArrayList<>();
         options.docker().ifPresent(docker -> blockMeshPorts(options, input, FilterMatch.in(docker.name())));
         if (!options.routed()) {
@@ -63,7 +70,9 @@ final class HostRulesPlanner {
                                 FilterRule.of(Verdict.DROP, FilterMatch.in(options.bridge())),
                                 FilterRule.of(Verdict.DROP, FilterMatch.out(options.bridge())))
                         : forward(options),
-                options.expectPolicy() ? Optional.empty() : Optional.of(expose(facts.networks())),
+                options.expectPolicy()
+                        ? Optional.empty()
+                        : Optional.of(expose(facts.networks(), routed, IpVersion.IPV6)),
                 Masquerading.joinedBridgeExemption(options, joined),
                 Masquerading.ipv6Rules(options, facts, bridged),
                 Optional.empty());
@@ -100,6 +109,7 @@ final class HostRulesPlanner {
                             options.expecting(policy).withNatTraversal(),
                             new HostRulesReconciler.Ipv6State(List.of(), List.of(), true),
                             true,
+                            List.of(),
                             List.of());
             known.addAll(rules.input());
             known.addAll(rules.forward());
@@ -178,7 +188,33 @@ final class HostRulesPlanner {
         return rules;
     }
 
-    private static List<FilterRule> expose(Collection<ExposedNetwork> exposures) {
+    private static List<FilterRule> expose(
+            Collection<ExposedNetwork> exposures, List<RoutedAccess> routed, IpVersion version) {
+        return routed.stream()
+                .filter(each -> each.version() == version)
+                .findAny()
+                .map(HostRulesPlanner::limit)
+                .orElseGet(() -> acceptAll(exposures));
+    }
+
+    /** Stands in for the table {@code fastdp-routed} on a kernel without nftables. */
+    private static List<FilterRule> limit(RoutedAccess access) {
+        List<FilterMatch> accepted = new ArrayList<>();
+        accepted.add(FilterMatch.inState(ConnectionState.ESTABLISHED));
+        accepted.add(FilterMatch.inState(ConnectionState.DNAT));
+        access.nodes().stream()
+                .map(IpPrefix::host)
+                .sorted(Comparator.comparing(IpPrefix::toString))
+                .forEach(node -> accepted.add(FilterMatch.from(node)));
+        access.sources().forEach(network -> accepted.add(FilterMatch.from(network)));
+        access.destinations().forEach(network -> accepted.add(FilterMatch.to(network)));
+        List<FilterRule> rules = new ArrayList<>();
+        accepted.forEach(match -> rules.add(FilterRule.of(Verdict.ACCEPT, match)));
+        rules.add(FilterRule.of(Verdict.DROP));
+        return rules;
+    }
+
+    private static List<FilterRule> acceptAll(Collection<ExposedNetwork> exposures) {
         return exposures.stream()
                 .map(ExposedNetwork::range)
                 .distinct()

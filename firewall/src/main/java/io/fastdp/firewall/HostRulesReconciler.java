@@ -254,7 +254,8 @@ public final class HostRulesReconciler implements AutoCloseable {
             rules = rules == null ? ipv6Factory.get() : rules;
             ipv6 = rules;
             return Optional.of(rules.reconcile(
-                    HostRulesPlanner.ipv6(wanted, now.ipv6().get(), now.joined(), now.bridged()), () -> {}));
+                    HostRulesPlanner.ipv6(wanted, now.ipv6().get(), now.joined(), now.bridged(), now.routed()),
+                    () -> {}));
         }
         if (rules != null && rules.remove()) {
             ipv6 = null;
@@ -283,6 +284,7 @@ public final class HostRulesReconciler implements AutoCloseable {
      * @param ipv6 empty if there must be no IPv6 rules
      * @param dns where queries to the DNS server are accepted
      * @param services the Service ranges of Kubernetes that lie inside the container network
+     * @param routed the limits of routed connections that the rules must enforce, because the kernel refuses their table
      */
     public record State(
             List<ExposedAddress> exposures,
@@ -291,7 +293,8 @@ public final class HostRulesReconciler implements AutoCloseable {
             Optional<Ipv6State> ipv6,
             List<DnsAllowRules> dns,
             List<Cidr> services,
-            List<IpPrefix> bridged) {
+            List<IpPrefix> bridged,
+            List<RoutedAccess> routed) {
         /** A state without Service ranges. */
         public State(
                 List<ExposedAddress> exposures,
@@ -299,7 +302,7 @@ public final class HostRulesReconciler implements AutoCloseable {
                 boolean joined,
                 Optional<Ipv6State> ipv6,
                 List<DnsAllowRules> dns) {
-            this(exposures, owned, joined, ipv6, dns, List.of(), List.of());
+            this(exposures, owned, joined, ipv6, dns, List.of(), List.of(), List.of());
         }
 
         State(List<ExposedAddress> exposures, List<Cidr> owned, boolean joined, Optional<Ipv6State> ipv6) {
@@ -319,12 +322,17 @@ public final class HostRulesReconciler implements AutoCloseable {
 
         /** The same state with these Service ranges. */
         public State withServices(List<Cidr> ranges) {
-            return new State(exposures, owned, joined, ipv6, dns, ranges, bridged);
+            return new State(exposures, owned, joined, ipv6, dns, ranges, bridged, routed);
         }
 
         /** The same state with these container networks of either IP version, whose bridged packets pass the rules. */
         public State withBridged(List<IpPrefix> networks) {
-            return new State(exposures, owned, joined, ipv6, dns, services, networks);
+            return new State(exposures, owned, joined, ipv6, dns, services, networks, routed);
+        }
+
+        /** The same state with these limits of routed connections. */
+        public State withRouted(List<RoutedAccess> limits) {
+            return new State(exposures, owned, joined, ipv6, dns, services, bridged, limits);
         }
 
         /** The same state, with IPv6 rules even if the host has no IPv6 network, if they are needed. */
@@ -337,7 +345,8 @@ public final class HostRulesReconciler implements AutoCloseable {
                             Optional.of(new Ipv6State(List.of(), List.of(), false)),
                             dns,
                             services,
-                            bridged)
+                            bridged,
+                            routed)
                     : this;
         }
     }

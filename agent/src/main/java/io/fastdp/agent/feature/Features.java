@@ -29,6 +29,7 @@ public final class Features {
             new GuestFeature(),
             new FlowsFeature(),
             new IsolationFeature(),
+            new RoutedFeature(),
             new PasswordFeature());
 
     private final List<Feature.Instance<?>> instances;

@@ -165,7 +165,7 @@ final class BridgeAddressTask implements Runnable {
         if (LocalAgentAdapter.await(agent.attachments()
                 .orElseThrow(() -> new IOException("the agent is still starting"))
                 .ports()
-                .expose(address, ExposeMode.MASQUERADED))) {
+                .expose(address, ExposeMode.NODE_GATEWAY))) {
             LOG.info("The bridge has address {}", address);
         }
     }

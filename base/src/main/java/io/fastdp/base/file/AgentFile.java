@@ -11,6 +11,7 @@ import java.util.Optional;
 public enum AgentFile {
     IPAM_JOURNAL("ipam.journal", Lifetime.UNTIL_RESET),
     EXPOSED("exposed", Lifetime.UNTIL_RESET),
+    EXPOSED_BY("exposed-by", Lifetime.UNTIL_RESET),
     HOST_ONLY("host-only", Lifetime.UNTIL_RESET),
     OWNERS("owners", Lifetime.UNTIL_RESET),
     FIXED_ADDRESSES("fixed-addresses", Lifetime.UNTIL_RESET),

@@ -41,6 +41,8 @@ public enum ProblemCode {
     DUPLICATE_MAC,
     /** A local container claims an address that another container or a bridge owns. */
     ADDRESS_CLAIM_REFUSED,
+    /** An outside host has routed a new connection into the container network, which this node has refused. */
+    ROUTED_SOURCE_REFUSED,
     /** The kernel refuses the source guard's table. */
     SOURCE_GUARD_UNAVAILABLE,
     /** The allocator is broken, or cannot allocate yet. */

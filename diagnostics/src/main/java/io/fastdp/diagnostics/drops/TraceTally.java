@@ -134,6 +134,7 @@ final class TraceTally {
         return switch (own.get()) {
             case REFLECTED, PROBES, STANDBY, SPLIT_HORIZON, MULTICAST, EBPF, EBPF_ON_BRIDGE -> Optional.empty();
             case SOURCES, GATEWAY -> Optional.of(LossCause.FORGED_SOURCE);
+            case ROUTED -> Optional.of(LossCause.ROUTED_SOURCE);
             case POLICY ->
                 flow.isFlooded() && flow.port() == 0 && flow.protocol() != EtherTypes.ARP
                         ? Optional.empty()

@@ -25,6 +25,9 @@ public enum LossCause {
             "the source guard of PLACE refuses an address that the sender does not own",
             "remove that address from the container, or see docs/operate/security.md#the-source-guard"),
     ISOLATION("PLACE keeps these networks apart (DETAIL)", "connect both ends to one network"),
+    ROUTED_SOURCE(
+            "PLACE refuses connections that an outside host routes into the container network",
+            "if the source may connect, add it to --admit-routed (ADMIT_ROUTED); otherwise publish a port for it"),
     LISTEN_QUEUE_FULL(
             "PLACE does not accept connections fast enough: the listen queue of DETAIL is full",
             "check whether the server hangs or lacks CPU time; for bursts, raise its backlog and net.core.somaxconn"),

@@ -3,6 +3,7 @@ package io.fastdp.controller.gateway;
 import com.google.common.collect.Sets;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.attach.Attacher;
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.ExposeMode;
 import io.fastdp.controller.attach.HostAttachment;
 import io.fastdp.controller.config.Ipv6Range;
@@ -13,10 +14,12 @@ import io.fastdp.controller.device.BestEffort;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.RepairBackoff;
 import io.fastdp.controller.forwarding.EndpointTable;
+import io.fastdp.controller.gateway.AddressOrigins.Origin;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.firewall.DnsAllowRules;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.firewall.HostRulesReconciler;
+import io.fastdp.firewall.RoutedAccess;
 import io.fastdp.ipam.AllocatorStatus.AddressConflict;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
@@ -40,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * Makes the host the containers' gateway. It adds and removes the bridge's own IP addresses (the commands {@code
  * expose} and {@code hide}), and joins other Linux bridges of the host to the network. The addresses are saved in a
  * file, so they survive restarts of the agent and of the host. The firewall derives its masquerading rules from {@link
- * #facts}. A secondary network has no gateway, and refuses both. Thread-safe: changes are serialized, so that the file,
+ * #facts}. Other hosts can route only through the addresses that the operator has exposed ({@link RoutedFilter}). A secondary network has no gateway, and refuses both. Thread-safe: changes are serialized, so that the file,
  * the bridge and the rules agree.
  */
 public final class HostGateway implements HostAttachment, Closeable {
@@ -52,6 +55,8 @@ public final class HostGateway implements HostAttachment, Closeable {
     private final NetworkRole role;
     private final GatewayIpv6Addresses ipv6;
     private final HostOnlyFilter hostOnly;
+    private final AddressOrigins origins;
+    private final RoutedFilter routed;
     private final JoinedBridgeTracking tracking;
     private final IsolatedSubnets isolation;
     private boolean joined;
@@ -59,22 +64,33 @@ public final class HostGateway implements HostAttachment, Closeable {
     private Consumer<List<IpPrefix>> addressListener = addresses -> {};
     private volatile Optional<AddressConflict> clash = Optional.empty();
 
-    private HostGateway(LaunchConfig config, NetlinkKernel kernel) {
+    private HostGateway(LaunchConfig config, NetlinkKernel kernel, RoutedFilter routed) {
+        this.routed = routed;
         role = config.role();
         ipv6 = new GatewayIpv6Addresses(config.ipam().ipv6());
         exposures = new ExposedAddressStore(
                 new StateFile(AgentFile.EXPOSED.path(config.identity().dbPrefix())));
         hostOnly = new HostOnlyFilter(config, kernel);
+        origins = new AddressOrigins(
+                new StateFile(AgentFile.EXPOSED_BY.path(config.identity().dbPrefix())));
         tracking = new JoinedBridgeTracking(kernel);
         isolation = config.ipam().isolation();
         bridge = config.datapath().bridge();
     }
 
-    /** Exposes the saved addresses again, and adopts those that the bridge has. */
-    public static HostGateway open(LaunchConfig config, NetlinkKernel kernel, Attacher attacher) {
-        HostGateway gateway = new HostGateway(config, kernel);
+    /**
+     * Exposes the saved addresses again, and adopts those that the bridge has.
+     *
+     * @param routed is closed with the gateway
+     * @param hasCniPlugin whether the CNI plugin is installed, and so may have assigned an address of unknown origin
+     */
+    public static HostGateway open(
+            LaunchConfig config, NetlinkKernel kernel, Attacher attacher, RoutedFilter routed, boolean hasCniPlugin) {
+        HostGateway gateway = new HostGateway(config, kernel, routed);
         if (config.role() == NetworkRole.PRIMARY) {
-            gateway.restore(attacher, config.ipam().range());
+            LaunchConfig.Ipam ipam = config.ipam();
+            gateway.restore(
+                    attacher, ipam.range(), ipam.defaultSubnet().or(ipam::range).filter(any -> hasCniPlugin));
         }
         return gateway;
     }
@@ -99,7 +115,8 @@ public final class HostGateway implements HostAttachment, Closeable {
      * @param owned the address ranges that this peer owns
      */
     public synchronized HostRulesReconciler.State facts(List<Cidr> owned, List<DnsAllowRules> dns) {
-        return new HostRulesReconciler.State(exposures.all(), owned, joined, ipv6.facts(exposures.all(), owned), dns);
+        return new HostRulesReconciler.State(exposures.all(), owned, joined, ipv6.facts(exposures.all(), owned), dns)
+                .withRouted(routed.forHostRules());
     }
 
     /** The network's role; only in a primary network is the host a gateway. */
@@ -108,11 +125,14 @@ public final class HostGateway implements HostAttachment, Closeable {
     }
 
     /** Exposes the addresses in the file, and notes those that the bridge got while no agent ran. */
-    private synchronized void restore(Attacher attacher, Optional<Cidr> range) {
+    private synchronized void restore(Attacher attacher, Optional<Cidr> range, Optional<Cidr> pluginSubnet) {
+        origins.restore();
         try {
             exposures.restore();
             hostOnly.restore(exposures.all());
             joined = attacher.hasJoined();
+            adoptOrigins(attacher, pluginSubnet);
+            filterRouted(); // After a reboot, the filter must precede the addresses.
             for (ExposedAddress each : exposures.all()) {
                 isolation
                         .networkOf(each.address())
@@ -144,6 +164,66 @@ public final class HostGateway implements HostAttachment, Closeable {
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("Unable to restore all exposed addresses: {}", e.getMessage());
         }
+        adoptOrigins(attacher, pluginSubnet);
+        origins.retain(routingAddresses());
+        filterRouted();
+        saveInferredOrigins();
+    }
+
+    private void adoptOrigins(Attacher attacher, Optional<Cidr> pluginSubnet) {
+        origins.adopt(routingAddresses(), pluginSubnet);
+        try {
+            findGateways(attacher);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("Cannot read the containers' gateways, so other hosts may not route to them: {}", e.getMessage());
+            origins.usedAsGateways(origins.with(Origin.UNKNOWN));
+        }
+    }
+
+    private List<ExposedAddress> routingAddresses() {
+        return exposures.all().stream()
+                .filter(each -> !hostOnly.contains(each.address()))
+                .toList();
+    }
+
+    private void findGateways(Attacher attacher) throws IOException {
+        if (!origins.with(Origin.UNKNOWN).isEmpty()) {
+            origins.usedAsGateways(attacher.gatewayRecords().all());
+            saveInferredOrigins();
+        }
+    }
+
+    private void saveInferredOrigins() {
+        try {
+            origins.save();
+        } catch (IOException e) {
+            LOG.debug("The next agent will infer the origins of the bridge's addresses again: {}", e.getMessage());
+        }
+    }
+
+    /** Updates and repairs the filter of routed connections, and reports what it has refused. Call this periodically. */
+    public synchronized void maintainRoutedFilter(Attacher attacher, List<Attachment> containers) throws IOException {
+        if (role != NetworkRole.PRIMARY) {
+            return;
+        }
+        try {
+            if (containers.stream().anyMatch(each -> each.network().isPresent())) {
+                findGateways(attacher);
+            }
+        } finally {
+            if (filterRouted()) {
+                var unused = listener.get();
+            }
+        }
+        routed.reportRefused();
+    }
+
+    /** Returns whether that has changed the {@link #facts}. */
+    private boolean filterRouted() {
+        List<RoutedAccess> before = routed.forHostRules();
+        routed.reconcile(
+                withIpv6(origins.with(Origin.GATEWAY)), withIpv6(origins.with(Origin.OPERATOR, Origin.UNKNOWN)));
+        return !routed.forHostRules().equals(before);
     }
 
     /** Running containers still need their gateways after the node has lost both the bridge and the file. */
@@ -199,10 +279,22 @@ public final class HostGateway implements HostAttachment, Closeable {
             throws IOException {
         requirePrimary("the host cannot have an address in it");
         requirePossible(attacher, address, mode);
+        boolean hasNewFacts = false;
+        if (mode.isGateway()) {
+            origins.assigned(address);
+            hasNewFacts = filterRouted(); // The filter must precede the address.
+        }
         hostOnly.set(address, mode == ExposeMode.HOST_ONLY, exposures.all());
         exposeIpv6(attacher, address); // first, since it is the one that a host may refuse
         boolean added = attacher.expose(address);
-        return exposures.put(new ExposedAddress(address, mode.masquerades()))
+        if (mode == ExposeMode.HOST_ONLY) {
+            origins.remove(address);
+        } else if (!mode.isGateway()) {
+            origins.put(address, Origin.OPERATOR);
+        }
+        hasNewFacts |= filterRouted();
+        origins.save();
+        return exposures.put(new ExposedAddress(address, mode.masquerades())) || hasNewFacts
                 ? changed(added)
                 : CompletableFuture.completedFuture(added);
     }
@@ -213,6 +305,9 @@ public final class HostGateway implements HostAttachment, Closeable {
         exposures.remove(address);
         hostOnly.set(address, false, exposures.all());
         ipv6.hidden(address);
+        origins.remove(address);
+        filterRouted();
+        origins.save();
         return changed(removed);
     }
 
@@ -228,10 +323,8 @@ public final class HostGateway implements HostAttachment, Closeable {
 
     /** Replaces an address of the bridge, and moves the containers' routes to the new gateway. */
     public synchronized void replace(Attacher attacher, Cidr old, Cidr next) throws IOException {
-        boolean masquerade =
-                exposures.all().stream().noneMatch(each -> each.address().equals(old) && !each.masquerade());
-        ExposeMode routed = masquerade ? ExposeMode.MASQUERADED : ExposeMode.ROUTED;
-        expose(attacher, next, hostOnly.contains(old) ? ExposeMode.HOST_ONLY : routed);
+        expose(attacher, next, modeOf(old));
+        origins.of(old).ifPresent(origin -> origins.put(next, origin));
         attacher.gatewayRecords().replace(old, Optional.of(next));
         hide(attacher, old);
         attacher.reroute(old.address(), next.address());
@@ -241,6 +334,18 @@ public final class HostGateway implements HostAttachment, Closeable {
                     derived.get().address(), ipv6.current(next).orElseThrow().address());
         }
         clash = Optional.empty();
+    }
+
+    private ExposeMode modeOf(Cidr address) {
+        if (hostOnly.contains(address)) {
+            return ExposeMode.HOST_ONLY;
+        }
+        if (exposures.all().contains(new ExposedAddress(address, false))) {
+            return ExposeMode.ROUTED;
+        }
+        return origins.of(address).orElse(Origin.GATEWAY) == Origin.GATEWAY
+                ? ExposeMode.NODE_GATEWAY
+                : ExposeMode.MASQUERADED;
     }
 
     /** Records that another node owns and uses an address of the bridge, which must be replaced. */
@@ -277,6 +382,7 @@ public final class HostGateway implements HostAttachment, Closeable {
     @Override
     public synchronized void close() {
         hostOnly.close();
+        routed.close();
         tracking.close();
     }
 
@@ -317,9 +423,15 @@ public final class HostGateway implements HostAttachment, Closeable {
     }
 
     private List<IpPrefix> addresses(Predicate<ExposedAddress> which) {
-        return exposures.all().stream()
+        return withIpv6(exposures.all().stream()
                 .filter(which)
-                .flatMap(each -> Stream.concat(Stream.of(each.address().prefix()), ipv6.of(each.address()).stream()))
+                .map(ExposedAddress::address)
+                .toList());
+    }
+
+    private List<IpPrefix> withIpv6(List<Cidr> addresses) {
+        return addresses.stream()
+                .flatMap(each -> Stream.concat(Stream.of(each.prefix()), ipv6.of(each).stream()))
                 .toList();
     }
 

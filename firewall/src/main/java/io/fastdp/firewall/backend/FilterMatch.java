@@ -17,7 +17,9 @@ public sealed interface FilterMatch {
     enum ConnectionState {
         NEW,
         /** Established, or related to an established connection. */
-        ESTABLISHED
+        ESTABLISHED,
+        /** The connection's destination is translated. */
+        DNAT
     }
 
     static FilterMatch in(String device) {

@@ -56,8 +56,12 @@ final class IptablesNftDecoder {
 
     private static final Map<Integer, String> PROTOCOLS = Map.of(1, "icmp", 6, "tcp", 17, "udp");
     /** The conntrack states, keyed by {@code NF_CT_STATE_BIT}, in the order in which iptables prints them. */
-    private static final List<Map.Entry<Integer, String>> STATES =
-            List.of(Map.entry(1, "INVALID"), Map.entry(8, "NEW"), Map.entry(4, "RELATED"), Map.entry(2, "ESTABLISHED"));
+    private static final List<Map.Entry<Integer, String>> STATES = List.of(
+            Map.entry(1, "INVALID"),
+            Map.entry(8, "NEW"),
+            Map.entry(4, "RELATED"),
+            Map.entry(2, "ESTABLISHED"),
+            Map.entry(128, "DNAT"));
 
     private final List<String> words = new ArrayList<>();
     private final Map<Integer, Loaded> registers = new HashMap<>();

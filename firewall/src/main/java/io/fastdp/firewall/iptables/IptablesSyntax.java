@@ -74,7 +74,7 @@ public final class IptablesSyntax {
             add(is, "--state", "NEW");
         } else {
             add("-m", "conntrack");
-            add(is, "--ctstate", "RELATED,ESTABLISHED");
+            add(is, "--ctstate", state == ConnectionState.DNAT ? "DNAT" : "RELATED,ESTABLISHED");
         }
     }
 

@@ -2,7 +2,6 @@ package io.fastdp.firewall.nftables;
 
 import com.google.common.primitives.Ints;
 import io.fastdp.firewall.backend.FilterMatch;
-import io.fastdp.firewall.backend.FilterMatch.ConnectionState;
 import io.fastdp.firewall.backend.FilterMatch.Protocol;
 import io.fastdp.firewall.backend.FilterRule;
 import io.fastdp.firewall.backend.HostRules;
@@ -14,6 +13,7 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
+import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
@@ -107,9 +107,15 @@ final class NftablesEncoder {
         } else if (match instanceof FilterMatch.NonLocalSource) {
             return rule.sourceIsNotLocal();
         } else if (match instanceof FilterMatch.Conntrack conntrack) {
-            return conntrack.state() == ConnectionState.NEW
-                    ? rule.isNew(conntrack.is())
-                    : rule.established(conntrack.is());
+            return switch (conntrack.state()) {
+                case NEW -> rule.isNew(conntrack.is());
+                case ESTABLISHED -> rule.established(conntrack.is());
+                case DNAT ->
+                    rule.anyBit(
+                            PacketField.CONNECTION_STATUS,
+                            FieldValue.u32(TrackedConnection.DESTINATION_NAT),
+                            conntrack.is());
+            };
         } else if (match instanceof FilterMatch.OwnedDestination) {
             return rule.destinationIn(HostRules.OWNED);
         } else if (match instanceof FilterMatch.Bridged) {

@@ -27,6 +27,7 @@ public enum AgentTable {
     PROBES("fastdp-probes", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
     SECONDARY("fastdp-secondary", Scope.ISOLATION, Protection.AUDIT, INET, BRIDGE),
     SUBNETS("fastdp-subnets", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
+    ROUTED("fastdp-routed", Scope.DATA_PATH, Protection.AUDIT, IP, IP6),
     HOST_ONLY("fastdp-host-only", Scope.DATA_PATH, Protection.AUDIT, INET),
     ROUTED_RANGE("fastdp-fixed", Scope.DATA_PATH, Protection.AUDIT, IP),
     JOINED("fastdp-joined", Scope.DATA_PATH, Protection.AUDIT, INET),

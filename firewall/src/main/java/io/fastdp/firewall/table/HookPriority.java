@@ -73,6 +73,8 @@ public enum HookPriority {
     HOST_ONLY(AgentTable.HOST_ONLY, Layer.IP, -10, FORWARD),
     /** After DNAT (-100), and before the host's own filter (0). */
     POLICY_EGRESS(AgentTable.POLICY, Layer.IP, -10, FORWARD, OUTPUT),
+    /** After DNAT, and before the policies, so that a refused source is not reported as a blocked one. */
+    ROUTED(AgentTable.ROUTED, Layer.IP, -8, FORWARD),
     POLICY_INGRESS(AgentTable.POLICY, Layer.IP, -5, FORWARD, OUTPUT),
     HOST_FILTER(AgentTable.HOST_RULES, Layer.IP, 0, INPUT, FORWARD),
     /** Before masquerading. */

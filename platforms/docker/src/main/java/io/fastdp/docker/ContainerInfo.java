@@ -114,7 +114,7 @@ public record ContainerInfo(
      * @throws IllegalArgumentException if the value or the network mode is unsuitable, with a message for the operator
      */
     List<RequestedAddress> requestedAddresses() {
-        Optional<String> value = 
+        Optional<String> value =
                 variable().map(each -> each.substring(VARIABLE.length()).strip());
         if (value.isEmpty() || value.get().equals("none")) {
             return List.of();

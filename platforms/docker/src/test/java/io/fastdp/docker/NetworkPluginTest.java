@@ -169,7 +169,13 @@ class NetworkPluginTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', false, false", "true, false, false", "perhaps, false, false", "false, false, true", "'', true, true"})
+    @CsvSource({
+        "'', false, false",
+        "true, false, false",
+        "perhaps, false, false",
+        "false, false, true",
+        "'', true, true"
+    })
     void encryptedNetworkNeedsAPassword(String value, boolean hasPassword, boolean isCreated) {
         plugin = new NetworkPlugin(
                 endpoints, new NetworkSubnets(), IsolatedSubnets.NONE, new NetworkOptions(file, true, hasPassword));

@@ -44,6 +44,8 @@ final class AgentCheck implements Check {
             "unless that is intended, accept the bridge's packets there; see docs/reference/node.md#rules-of-a-secondary-network",
             ProblemCode.ADDRESS_CLAIM_REFUSED,
             "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard",
+            ProblemCode.ROUTED_SOURCE_REFUSED,
+            "if that source may connect, add it to --admit-routed (ADMIT_ROUTED); see docs/guides/addresses.md#let-an-outside-host-route-to-containers",
             ProblemCode.FIXED_RANGE_MISMATCH,
             "give all nodes the same --fixed-range (FIXED_RANGE); until then, a fixed address can be given out twice",
             ProblemCode.GUEST_MTU,

@@ -76,8 +76,7 @@ class DockerPluginIT {
 
     @Test
     void optionsTakeEffectAndMulticastFollowsAContainerToAnotherNetwork() {
-        one.docker(DockerNode.CREATE_NETWORK
-                + "--subnet 10.45.1.0/24 --opt works.weave.multicast=false quiet");
+        one.docker(DockerNode.CREATE_NETWORK + "--subnet 10.45.1.0/24 --opt works.weave.multicast=false quiet");
         one.docker(DockerNode.CREATE_NETWORK + "--subnet 10.45.2.0/24 --opt com.docker.network.driver.mtu=1200 small");
         one.run("mover", "--network quiet");
         one.docker("network connect lab mover");
