@@ -387,11 +387,9 @@ public final class KernelProgrammer implements AutoCloseable {
         if (!filtered && (encryption == null || encryption.hasAllPolicies())) {
             guarded("sender filter", senders::remove);
         }
-        if (!filtered
-                && encryption == null
-                && (plan.guard().isPresent()
-                        ? guard.isUnsupported()
-                        : plan.senders().isPresent())) {
+        boolean isOpen = guard.isUnsupported()
+                || (plan.guard().isEmpty() && plan.senders().isPresent());
+        if (!filtered && encryption == null && isOpen) {
             problems.report(
                     "senders",
                     ProblemCode.VXLAN_UNFILTERED,

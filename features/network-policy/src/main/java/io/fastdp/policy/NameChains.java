@@ -68,8 +68,9 @@ record NameChains(NameResolution resolution, Set<IpVersion> families, List<InetA
         return Rule.of(
                 NftVerdict.jump(FORWARDED),
                 Match.is(Field.PROTOCOL, protocol.number()),
-                Match.is(Field.ORIGINAL_DESTINATION_PORT, DNS_PORT),
-                new Match.IsNot(Field.SOURCE_PORT, DNS_PORT));
+                // In the other order, nft 1.0 prints a rule that it cannot load.
+                new Match.IsNot(Field.SOURCE_PORT, DNS_PORT),
+                Match.is(Field.ORIGINAL_DESTINATION_PORT, DNS_PORT));
     }
 
     /** The rules for an egress packet that is about to be refused. It waits only once. */

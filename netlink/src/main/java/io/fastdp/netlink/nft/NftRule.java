@@ -61,6 +61,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
      */
     public static final class Builder {
 
+        private static final int TCP = 6;
         private static final int RTN_LOCAL = 2; // linux/rtnetlink.h
         /** Bits of NF_CT_STATE_BIT, linux/netfilter/nf_conntrack_common.h. */
         private static final int INVALID = 1;
@@ -491,7 +492,10 @@ public record NftRule(List<NftExpression> expressions, String comment) {
          * to the family {@code inet}, and to packets of one IP version.
          */
         public NftRule resetTcp(boolean ipv4) {
-            return add(NftSequences.restoreDestination(ipv4)).end(NftExpression.resetTcp());
+            // Without the protocol, the program nft cannot load its listing of the original port.
+            return is(PacketField.PROTOCOL, FieldValue.u8(TCP))
+                    .add(NftSequences.restoreDestination(ipv4))
+                    .end(NftExpression.resetTcp());
         }
 
         /** Ends the rule without a verdict, so that evaluation continues with the next rule. */

@@ -27,7 +27,9 @@ final class SetKeyCodec {
 
     /** The program's numbers of a protocol, and of a field in its header. Other fields are printed as raw bits. */
     private static final Map<PacketField, List<Integer>> NAMED = Map.of(
+            PacketField.IPV4_SOURCE, List.of(12, 11),
             PacketField.IPV4_DESTINATION, List.of(12, 12),
+            PacketField.IPV6_SOURCE, List.of(13, 8),
             PacketField.IPV6_DESTINATION, List.of(13, 9),
             PacketField.DESTINATION_PORT, List.of(6, 2));
 

@@ -74,14 +74,17 @@ final class SplitHorizonFilter implements Closeable {
 
     private static TableContent content(IpVersion version, Set<Arrival> refused) {
         NftSet set = NftSet.of("refused", FieldType.address(version), FieldType.PORT, FieldType.MARK);
+        PacketField source = version == IpVersion.IPV4 ? PacketField.IPV4_SOURCE : PacketField.IPV6_SOURCE;
+        PacketField[] key = {source, PacketField.DESTINATION_PORT, VNI_WORD};
         NftRule rule = NftRule.builder()
                 .is(PacketField.PROTOCOL, FieldValue.u8(UDP))
                 .hasAnyBit(DESTINATION_OCTET, FieldValue.u8(1))
-                .isIn(set.name(), PacketField.source(version), PacketField.DESTINATION_PORT, VNI_WORD)
+                .isIn(set.name(), key)
                 .count(DROPPED)
                 .drop();
         return new TableContent()
                 .counter(DROPPED)
+                .set(set, (make, it) -> make.addSetOfFields(it, key))
                 .fill(set, SetContent.of(refused, SplitHorizonFilter::key))
                 .chain(HookPriority.SPLIT_HORIZON.chain(NftHook.INPUT), List.of(rule));
     }
