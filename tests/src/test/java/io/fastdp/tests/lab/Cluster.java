@@ -153,6 +153,21 @@ public final class Cluster implements AutoCloseable {
         return agent;
     }
 
+    /** Starts an agent that names these members on a further node, and has the first of them admit it as an operator would. */
+    public Agent join(int number, int... members) {
+        List<Node> peers = IntStream.of(members).mapToObj(lab::node).toList();
+        Agent agent = node(number).launch(peers, flags);
+        agent.awaitAnswer();
+        peers.get(0).fastdp("connect", node(number).address()).orFail();
+        Await.until(
+                "the connection to " + node(number),
+                Lab.COMMAND_LIMIT,
+                agent::log,
+                () -> agent.connections().contains("established"));
+        peers.get(0).fastdp("forget", node(number).address()).orFail();
+        return agent;
+    }
+
     private List<Node> allNodes() {
         List<Node> nodes = new ArrayList<>();
         for (int number = 1; number <= size; number++) {

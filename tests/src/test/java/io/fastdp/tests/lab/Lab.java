@@ -36,6 +36,9 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
     /** The IPv6 range of pods in tests that use one. */
     public static final String IPV6_RANGE = "fd00:32::/64";
 
+    /** The flag with which an agent without a password admits all nodes, also those that it has not been given as peers. */
+    public static final String ADMIT_NODES = "--admit=172.17.0.0/16,fd00:17::/64";
+
     /** Long enough for any single command on a slow, shared machine. */
     public static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
 

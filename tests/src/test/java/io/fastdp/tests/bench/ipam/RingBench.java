@@ -51,7 +51,7 @@ class RingBench {
                     heard = Math.max(heard, reclaim(cluster, dead));
                 }
                 dead.lab().remove(dead);
-                mortal = cluster.node(4 + death).launch(List.of(cluster.node(1), cluster.node(2)));
+                mortal = cluster.join(4 + death, 1, 2);
                 mortal.awaitEstablished("fastdp", 2);
             }
             record("time to reclaim the addresses of a node whose agent was killed", heard, Goal.atMost(60));

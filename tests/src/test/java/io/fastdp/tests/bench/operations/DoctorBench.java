@@ -27,7 +27,8 @@ class DoctorBench {
             List<Node> nodes = new ArrayList<>();
             for (int number = 1; number <= NODES; number++) {
                 // One by one: together they would take each other's processor until connections time out.
-                Agent agent = lab.node(number).launch(List.copyOf(nodes), "--no-fastdp", "--ipalloc-init=consensus=1");
+                Agent agent = lab.node(number)
+                        .launch(List.copyOf(nodes), "--no-fastdp", "--ipalloc-init=consensus=1", Lab.ADMIT_NODES);
                 agent.awaitReady();
                 if (number == 1) {
                     measure(lab.node(1), "fastdp doctor on a healthy node", "");

@@ -28,7 +28,7 @@ class VerifyBench {
             List<Agent> agents = new ArrayList<>();
             for (int number = 1; number <= NODES; number++) {
                 // One by one: together they would take each other's processor until connections time out.
-                Agent agent = lab.node(number).launch(List.copyOf(nodes));
+                Agent agent = lab.node(number).launch(List.copyOf(nodes), Lab.ADMIT_NODES);
                 agent.awaitEstablished("fastdp", nodes.size());
                 nodes.add(lab.node(number));
                 agents.add(agent);

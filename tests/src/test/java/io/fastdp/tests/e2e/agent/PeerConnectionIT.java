@@ -39,7 +39,7 @@ class PeerConnectionIT {
             Node server = lab.node(1);
             Node client = lab.node(2);
             behindNat(server, client);
-            Agent agent = server.launch(List.of(), "--no-fastdp", PUBLIC);
+            Agent agent = server.launch(List.of(), "--no-fastdp", Lab.ADMIT_NODES, PUBLIC);
             Agent other = client.launch(List.of(), "--no-fastdp", PUBLIC);
             agent.awaitEstablished("sleeve", 1);
             agent.allocate("first");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @RunsIn(Configuration.VXLAN)
 @Thorough
 class DoctorRareFaultsIT {
-    private static final String[] FLAGS = {"--host-rules=nftables", "--no-fastdp"};
+    private static final String[] FLAGS = {"--host-rules=nftables", "--no-fastdp", Lab.ADMIT_NODES};
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private final SoftAssertions all = new SoftAssertions();

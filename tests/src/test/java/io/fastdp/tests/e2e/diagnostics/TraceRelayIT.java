@@ -2,6 +2,7 @@ package io.fastdp.tests.e2e.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Environment;
@@ -51,7 +52,7 @@ class TraceRelayIT {
             Node cloud = lab.node(1);
             Node office = behind(lab.node(2), lab.node(4), "192.168.2");
             Node home = behind(lab.node(3), lab.node(5), "192.168.3");
-            Agent relay = cloud.launch(List.of(), flags);
+            Agent relay = cloud.launch(List.of(), ObjectArrays.concat(flags, Lab.ADMIT_NODES));
             List<Agent> sites = List.of(office.launch(List.of(cloud), flags), home.launch(List.of(cloud), flags));
             relay.awaitEstablished("sleeve", 2);
             sites.forEach(agent -> agent.awaitEstablished(outbound.equals("VXLAN") ? "fastdp" : "sleeve", 1));

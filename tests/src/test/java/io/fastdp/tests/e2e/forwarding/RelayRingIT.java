@@ -44,7 +44,8 @@ class RelayRingIT {
     @Test
     void noDatagramLoopsWhenAnAgentIsKilled() {
         List<Agent> agents = IntStream.rangeClosed(1, NODES)
-                .mapToObj(number -> lab.node(number).launch(List.of(lab.node(number % NODES + 1)), "--no-discovery"))
+                .mapToObj(number -> lab.node(number)
+                        .launch(List.of(lab.node(number % NODES + 1)), "--no-discovery", Lab.ADMIT_NODES))
                 .toList();
         Supplier<String> logs = () -> agents.stream().map(Agent::log).collect(Collectors.joining("\n\n"));
         agents.forEach(agent -> agent.awaitEstablished("fastdp", 2));

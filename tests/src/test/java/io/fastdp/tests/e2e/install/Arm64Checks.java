@@ -27,7 +27,7 @@ record Arm64Checks(Arm64Host host, String program) {
     /** Starts two nodes with one pod each, pings from pod to pod, and removes the nodes again. */
     void assertKernelForwards(boolean encrypted) {
         String password = encrypted ? "WEAVE_PASSWORD=a-password-for-two-emulated-nodes" : "";
-        String agents = launch(1, password, "") + " " + launch(2, password, "172.17.0.11");
+        String agents = launch(1, password, "172.17.0.12") + " " + launch(2, password, "172.17.0.11");
         await("grep -q 'fully established' /run/node01.log && grep -q 'fully established' /run/node02.log");
         host.shell("on node01 " + program + " attach pod1");
         String target = host.shell("on node02 " + program + " attach pod2");

@@ -32,7 +32,7 @@ class FixedRangeIT {
             assertThat(one.fastdp("ip", "allocate", "old").output()).contains("10.32.0.1/12");
             earlier.stop();
 
-            Agent agent = one.launch(List.of(), ALONE, FLAG);
+            Agent agent = one.launch(List.of(), ALONE, FLAG, Lab.ADMIT_NODES);
             agent.awaitReady();
             two.launch(List.of(one), "--fixed-range=10.32.0.0/23").awaitReady();
 

@@ -44,7 +44,7 @@ class PeerRemovalIT {
                 dieAndReclaim(cluster.node(3 + cycle), mortal, survivors, cycle);
 
                 assertThat(used(survivors)).isEqualTo(used);
-                mortal = cluster.node(4 + cycle).launch(List.of(cluster.node(1), cluster.node(2)));
+                mortal = cluster.join(4 + cycle, 1, 2);
                 mortal.awaitEstablished("fastdp", 2);
             }
             assertThat(survivors)

@@ -97,7 +97,7 @@ class RangeDivisionIT {
     @Order(3)
     void aLateNodeIsGivenPartOfAShare() {
         assertThat(cluster.agent(3).allocate("a")).isEqualTo("10.40.0.0");
-        Agent late = cluster.node(5).launch(List.of(cluster.node(1)), ELECTION);
+        Agent late = cluster.join(5, 1);
         late.awaitEstablished("fastdp", 4);
 
         // The upper half of the largest block that the giver has free: each has used something at the beginning of its

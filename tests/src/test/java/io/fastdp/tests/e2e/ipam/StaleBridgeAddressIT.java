@@ -68,7 +68,7 @@ class StaleBridgeAddressIT {
         try (Lab lab = Lab.open()) {
             Node first = lab.node(1);
             Node second = lab.node(2);
-            Agent owner = first.launch(List.of(), "--no-fastdp", "--ipalloc-init=consensus=1");
+            Agent owner = first.launch(List.of(), "--no-fastdp", "--ipalloc-init=consensus=1", Lab.ADMIT_NODES);
             Agent alone = second.launch(List.of(), "--no-fastdp", "--ipalloc-init=consensus=1");
             for (Agent agent : List.of(owner, alone)) {
                 agent.awaitReady();

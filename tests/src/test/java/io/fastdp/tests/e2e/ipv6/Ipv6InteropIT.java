@@ -25,7 +25,7 @@ class Ipv6InteropIT {
         try (Lab lab = Lab.open(Underlay.BOTH)) {
             String mtu = "--mtu=" + WeaveFastdpOverlay.MTU;
             String range = "--ipalloc-range6=" + Lab.IPV6_RANGE;
-            Agent first = lab.node(1).launch(List.of(), mtu, range);
+            Agent first = lab.node(1).launch(List.of(), mtu, range, Lab.ADMIT_NODES);
             Agent second = lab.node(2).launch(List.of(), mtu, range, lab.node(1).ipv6());
             second.awaitEstablished("fastdp", 1);
             List<Node> both = List.of(lab.node(1), lab.node(2));

@@ -62,7 +62,7 @@ class Ipv6UnderlayIT {
             Node both = lab.node(2, Underlay.BOTH);
             Node six = lab.node(3, Underlay.IPV6);
             Agent middle = both.launch(List.of(four, six));
-            List<Agent> ends = List.of(four.launch(List.of()), six.launch(List.of()));
+            List<Agent> ends = List.of(four.launch(List.of(), Lab.ADMIT_NODES), six.launch(List.of(), Lab.ADMIT_NODES));
             ends.forEach(agent -> agent.awaitEstablished("fastdp", 1));
             TestPod left = four.pod("left", "10.32.1.1/12");
             TestPod right = six.pod("right", "10.32.3.1/12");
@@ -80,7 +80,7 @@ class Ipv6UnderlayIT {
     void nameIsReachedAtItsSecondAddress() throws IOException {
         try (Lab lab = Lab.open(Underlay.BOTH)) {
             Node other = lab.node(2);
-            other.launch(List.of(), "--host=" + other.ipv6());
+            other.launch(List.of(), "--host=" + other.ipv6(), Lab.ADMIT_NODES);
             Path hosts = Files.writeString(
                     lab.directory("names").resolve("hosts"), other.ipv6() + " other\n" + other.address() + " other\n");
             List<String> command = new ArrayList<>(List.of(

@@ -145,7 +145,10 @@ class SharedPortsIT {
     }
 
     private void launch(int number) {
-        agents.put(number, lab.node(number).launch(number == 1 ? List.of() : List.of(crowded), "--no-openvswitch"));
+        agents.put(
+                number,
+                lab.node(number)
+                        .launch(number == 1 ? List.of() : List.of(crowded), "--no-openvswitch", Lab.ADMIT_NODES));
     }
 
     private void assertAllConnected() {

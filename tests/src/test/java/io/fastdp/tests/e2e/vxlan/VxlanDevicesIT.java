@@ -251,7 +251,7 @@ class VxlanDevicesIT {
 
     /** All dial node 2, which both ends of a line reach. */
     private void launch(int number, String type) {
-        agents.put(number, lab.node(number).launch(List.of(lab.node(number == 2 ? 1 : 2)), type));
+        agents.put(number, lab.node(number).launch(List.of(lab.node(number == 2 ? 1 : 2)), type, Lab.ADMIT_NODES));
     }
 
     private void awaitEstablished(int number, String overlay, int peers) {
