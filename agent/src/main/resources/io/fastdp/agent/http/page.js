@@ -81,6 +81,7 @@ const REASONS = {
   'refuse-ingress': 'denied on ingress', 'refuse-egress': 'denied on egress',
   'refuse-unknown-ingress': 'to pods not known yet', 'refuse-unknown-egress': 'from pods not known yet',
   'refuse-stray': 'that belong to no connection', 'refuse-source': 'with a spoofed source',
+  'refuse-multicast': 'to a group or a broadcast address',
 };
 
 const PATHS = {

@@ -46,7 +46,13 @@ public record GroupTrace(
         NO_ROUTE,
         OTHER_INTERFACE,
         REFUSED,
-        NOT_ALLOWED
+        NOT_ALLOWED,
+        ISOLATED;
+
+        /** Whether the sender's node stops the probe, and not its own network stack. */
+        boolean isOnNode() {
+            return this == NOT_ALLOWED || this == ISOLATED;
+        }
     }
 
     /** Why the probe did not reach a subscriber. */
@@ -133,6 +139,12 @@ public record GroupTrace(
                                 .isPresent();
             case REFUSED -> sendError.isPresent();
             case NOT_ALLOWED -> sender.isPod() && !view.isAllowed();
+            case ISOLATED ->
+                view.isAllowed()
+                        && nodes.stream()
+                                .filter(Node::isSelf)
+                                .flatMap(node -> node.members().stream())
+                                .anyMatch(found -> found.blocksSender().isPresent());
         };
     }
 
@@ -147,7 +159,9 @@ public record GroupTrace(
 
     /** Whether the probe got as far as the bridge. */
     boolean isProbeSent() {
-        return sender.canSend() && !has(SenderFault.REFUSED) && !has(SenderFault.NOT_ALLOWED);
+        return sender.canSend()
+                && !has(SenderFault.REFUSED)
+                && senderFaults().stream().noneMatch(SenderFault::isOnNode);
     }
 
     /** Returns the members of all nodes, except for the sender, which gets its own datagrams from its kernel. */

@@ -193,7 +193,13 @@ public final class GroupTraceFormatter {
                         STOPS,
                         "drops all multicast from pods, because it runs with --allow-mcast=false",
                         "remove that flag from the agent on " + trace.ownNode());
+            case ISOLATED ->
+                new Row("network policy", STOPS, "blocks the sender's multicast", explain(sender.name(), group()));
         };
+    }
+
+    private static String explain(String source, String destination) {
+        return "'fastdp policy explain " + source + " " + destination + " 9/udp' names the policy and the remedy";
     }
 
     private List<Row> senderSteps() {
@@ -208,10 +214,7 @@ public final class GroupTraceFormatter {
                             ? "does not apply to a link-local group: the program must select " + sender.device()
                             : "chooses " + sender.device() + ", fastdp's interface"));
         }
-        faults.stream()
-                .filter(fault -> fault != SenderFault.NOT_ALLOWED)
-                .map(this::step)
-                .forEach(steps::add);
+        faults.stream().filter(fault -> !fault.isOnNode()).map(this::step).forEach(steps::add);
         if (isMisrouted && trace.isProbeSent() && trace.agentError().isEmpty()) {
             steps.add(new Row(
                     sender.device(), PASSES, "sends the probe anyway, like a program that selects this interface"));
@@ -227,8 +230,11 @@ public final class GroupTraceFormatter {
                     "cannot be asked for the copies and the subscribers: "
                             + trace.agentError().get()));
         }
-        if (trace.senderFaults().contains(SenderFault.NOT_ALLOWED)) {
-            return List.of(step(SenderFault.NOT_ALLOWED));
+        if (trace.senderFaults().stream().anyMatch(SenderFault::isOnNode)) {
+            return trace.senderFaults().stream()
+                    .filter(SenderFault::isOnNode)
+                    .map(this::step)
+                    .toList();
         }
         String what = trace.isAlwaysFlooded()
                 ? "never applies to this group, so every node gets a copy"
@@ -374,6 +380,10 @@ public final class GroupTraceFormatter {
                     "ignores",
                     on + "; it has joined on " + member.joinedOn() + ", but fastdp's interface is " + member.device(),
                     "make the program in " + member.name() + " join the group on " + member.device());
+        }
+        if (member.isMissed() && member.blocked().isPresent()) {
+            return new Row(
+                    member.name(), "missed", on + "; a network policy blocks it", explain(group(), member.name()));
         }
         if (member.isMissed()) {
             return missed(member.name(), joined.node());

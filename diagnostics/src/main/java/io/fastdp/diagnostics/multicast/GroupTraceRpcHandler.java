@@ -9,6 +9,7 @@ import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.multicast.NodeMembers.Member;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.firewall.table.MulticastBlocks;
 import io.fastdp.multicast.snoop.ProcNet;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Handles the requests of {@code fastdp trace} for a multicast group. The step "view" returns this agent's {@link
@@ -76,8 +78,10 @@ public record GroupTraceRpcHandler(
     /**
      * @param mark the probe's mark in hexadecimal
      * @param network the sender's isolated subnet, or "" if it is in none; empty without {@code --isolate-subnets}
+     * @param sender the sender's MAC address; earlier releases omit it
      */
-    record MembersRequest(String group, String mark, int port, Optional<String> network) implements JsonRecord {
+    record MembersRequest(String group, String mark, int port, Optional<String> network, Optional<String> sender)
+            implements JsonRecord {
         GroupProbe probe() throws IOException {
             InetAddress address = GroupProbe.groupOf(group);
             if (!mark.matches("[0-9a-f]{1,16}")) {
@@ -89,15 +93,21 @@ public record GroupTraceRpcHandler(
 
     public void registerWith(PeerRpc rpc) {
         rpc.register(VIEW, (requester, request) -> views.apply(GroupProbe.groupOf(request.group())));
-        rpc.register(MEMBERS, (requester, request) -> members(request.probe(), request.port(), request.network()));
+        rpc.register(MEMBERS, (requester, request) -> members(request));
         rpc.refuseOtherSteps(KIND, "trace");
     }
 
-    private NodeMembers members(GroupProbe probe, int port, Optional<String> network) throws IOException {
+    private NodeMembers members(MembersRequest request) throws IOException {
+        GroupProbe probe = request.probe();
+        int port = request.port();
+        Optional<String> network = request.network();
         List<Joined> joined = new ArrayList<>();
         List<Joined> isolated = new ArrayList<>();
+        boolean blocksSender;
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
-            joined.addAll(containers(route, probe.group(), port));
+            List<ContainerDevice> pods = ContainerDevice.search(route, bridge);
+            blocksSender = blocksSender(route, pods, request.sender());
+            joined.addAll(containers(route, pods, probe.group(), port));
             host(route, probe.group(), port).ifPresent(joined::add);
             for (Joined each : joined) {
                 if (network.isPresent()
@@ -119,7 +129,22 @@ public record GroupTraceRpcHandler(
                                                 ? each.member().asDelivered()
                                                 : each.member())
                                 .toList())
-                .withIsolated(isolated.size());
+                .withIsolated(isolated.size())
+                .withBlockedSender(blocksSender);
+    }
+
+    private boolean blocksSender(RouteNetlink route, List<ContainerDevice> pods, Optional<String> mac)
+            throws IOException {
+        for (ContainerDevice pod : pods) {
+            if (mac.equals(Optional.of(pod.mac().toString()))) {
+                return route.links()
+                        .get(pod.port())
+                        .map(Link::index)
+                        .filter(MulticastBlocks.SENDERS.read(kernel))
+                        .isPresent();
+            }
+        }
+        return false;
     }
 
     private static String networkAt(RouteNetlink route, Passage passage) throws IOException {
@@ -130,9 +155,10 @@ public record GroupTraceRpcHandler(
                 .orElse("");
     }
 
-    private List<Joined> containers(RouteNetlink route, InetAddress group, int port) throws IOException {
+    private List<Joined> containers(RouteNetlink route, List<ContainerDevice> pods, InetAddress group, int port)
+            throws IOException {
         ContainerDirectory names = ContainerDirectory.local(docker);
-        List<ContainerDevice> pods = ContainerDevice.search(route, bridge);
+        Predicate<LinkIndex> isBlocked = MulticastBlocks.RECEIVERS.read(kernel);
         List<Joined> joined = new ArrayList<>();
         for (ContainerDevice pod : pods) {
             Tables tables = tables(pod, group, port);
@@ -141,15 +167,16 @@ public record GroupTraceRpcHandler(
                     .anyMatch(other -> other.namespace().equals(pod.namespace())
                             && tables.joinedOn().contains(other.device()));
             if (isSubscriber || (!tables.joinedOn().isEmpty() && !hasOtherSubscriber)) {
-                Member member = new Member(
+                Member member = Member.of(
                         names.name(LocalInterface.of(pod)),
                         pod.mac().toString(),
                         pod.device(),
                         isSubscriber ? pod.device() : tables.joinedOn().get(0),
-                        false,
                         tables.listens());
                 Optional<Link> link = isSubscriber ? route.links().get(pod.port()) : Optional.empty();
-                joined.add(new Joined(member, link.map(it -> new Passage(it.index(), true))));
+                joined.add(new Joined(
+                        link.map(Link::index).filter(isBlocked).isPresent() ? member.asBlocked() : member,
+                        link.map(it -> new Passage(it.index(), true))));
             }
         }
         return joined;
@@ -177,7 +204,7 @@ public record GroupTraceRpcHandler(
             return Optional.empty();
         }
         return Optional.of(new Joined(
-                new Member("the host", link.get().mac().toString(), bridge, bridge, false, tables.listens()),
+                Member.of("the host", link.get().mac().toString(), bridge, bridge, tables.listens()),
                 Optional.of(new Passage(link.get().index(), false))));
     }
 

@@ -100,8 +100,8 @@ public final class GroupTracer {
                 .map(range -> subnets.networkOf(MacAddress.parse(sender.mac()))
                         .map(Cidr::toString)
                         .orElse(""));
-        CompletableFuture<List<RpcReply<NodeMembers>>> replies =
-                requestMembers(new MembersRequest(group, Long.toHexString(probe.mark()), port, network));
+        CompletableFuture<List<RpcReply<NodeMembers>>> replies = requestMembers(
+                new MembersRequest(group, Long.toHexString(probe.mark()), port, network, Optional.of(sender.mac())));
         CountDownLatch done = new CountDownLatch(1);
         var unused = replies.whenComplete((result, failure) -> done.countDown());
         Optional<Errno> error = Optional.empty();

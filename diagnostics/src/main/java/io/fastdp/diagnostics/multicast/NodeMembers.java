@@ -13,9 +13,14 @@ import java.util.Optional;
  * @param arrived whether the probe was seen on the node
  * @param omitted how many more members the node has, none of which fared worse than the listed ones
  * @param isolated how many subscribers are in another network than the sender; empty if none is
+ * @param blocksSender present if the sender is on this node, and network policies keep it from sending
  */
 record NodeMembers(
-        boolean arrived, @JsonMember(required = true) List<Member> members, int omitted, Optional<Integer> isolated)
+        boolean arrived,
+        @JsonMember(required = true) List<Member> members,
+        int omitted,
+        Optional<Integer> isolated,
+        Optional<Boolean> blocksSender)
         implements JsonRecord {
     /** Keeps the responses of a large cluster small if every container has joined the group. */
     private static final int MAX_LISTED = 20;
@@ -28,16 +33,32 @@ record NodeMembers(
      * @param joinedOn the interface on which it has joined
      * @param delivered whether the probe was passed to its fastdp interface
      * @param listens false if the trace names a UDP port, and no socket in the container has that port
+     * @param blocked present if network policies keep it from receiving
      */
-    record Member(String name, String mac, String device, String joinedOn, boolean delivered, boolean listens)
+    record Member(
+            String name,
+            String mac,
+            String device,
+            String joinedOn,
+            boolean delivered,
+            boolean listens,
+            Optional<Boolean> blocked)
             implements JsonRecord {
+        static Member of(String name, String mac, String device, String joinedOn, boolean listens) {
+            return new Member(name, mac, device, joinedOn, false, listens, Optional.empty());
+        }
+
         /** Whether it has joined on its fastdp interface. Otherwise its kernel drops the frames from fastdp. */
         boolean isSubscriber() {
             return joinedOn.equals(device);
         }
 
         Member asDelivered() {
-            return new Member(name, mac, device, joinedOn, true, listens);
+            return new Member(name, mac, device, joinedOn, true, listens, blocked);
+        }
+
+        Member asBlocked() {
+            return new Member(name, mac, device, joinedOn, delivered, listens, Optional.of(true));
         }
 
         boolean isMissed() {
@@ -52,10 +73,15 @@ record NodeMembers(
                         .thenComparing(Member::isSubscriber))
                 .limit(MAX_LISTED)
                 .toList();
-        return new NodeMembers(arrived, listed, all.size() - listed.size(), Optional.empty());
+        return new NodeMembers(arrived, listed, all.size() - listed.size(), Optional.empty(), Optional.empty());
     }
 
     NodeMembers withIsolated(int count) {
-        return new NodeMembers(arrived, members, omitted, Optional.of(count).filter(it -> it > 0));
+        return new NodeMembers(arrived, members, omitted, Optional.of(count).filter(it -> it > 0), blocksSender);
+    }
+
+    NodeMembers withBlockedSender(boolean isBlocked) {
+        return new NodeMembers(
+                arrived, members, omitted, isolated, Optional.of(true).filter(any -> isBlocked));
     }
 }

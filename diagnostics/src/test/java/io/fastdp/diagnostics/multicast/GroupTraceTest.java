@@ -147,7 +147,7 @@ class GroupTraceTest {
 
     @Test
     void containerThatHasJoinedOnAnotherInterfaceIsNoSubscriber() {
-        node("b", "b", NOTHING, false, new Member("viewer", "", "net1", "eth0", false, true));
+        node("b", "b", NOTHING, false, Member.of("viewer", "", "net1", "eth0", true));
 
         assertThat(trace().outcome()).isEqualTo(Outcome.NO_SUBSCRIBER);
         assertThat(text())
@@ -158,7 +158,7 @@ class GroupTraceTest {
 
     @Test
     void senderIsNotItsOwnSubscriber() {
-        ownMembers = List.of(new Member("camera", OWN_MAC, "net1", "net1", false, true));
+        ownMembers = List.of(Member.of("camera", OWN_MAC, "net1", "net1", true));
 
         assertThat(trace().outcome()).isEqualTo(Outcome.NO_SUBSCRIBER);
     }
@@ -265,11 +265,11 @@ class GroupTraceTest {
     }
 
     private static Member reached(String name) {
-        return new Member(name, "", "net1", "net1", true, true);
+        return missed(name).asDelivered();
     }
 
     private static Member missed(String name) {
-        return new Member(name, "", "net1", "net1", false, true);
+        return Member.of(name, "", "net1", "net1", true);
     }
 
     private void spared(String name) {

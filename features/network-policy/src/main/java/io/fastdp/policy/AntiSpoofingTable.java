@@ -29,22 +29,20 @@ import java.util.stream.Stream;
  * <p>IPv6 link-local addresses are a special case, because policies cannot attribute them to pods. The table therefore
  * keeps pods that a policy isolates from using them for connections.
  *
- * <p>While pods may send multicast, the chains are:
+ * <p>The table also has the {@link MulticastChains}. Its other chains are:
  *
  * <pre>
- * chain sources        from another node, or port and source match → accept; a pod's port → goto from-pod
+ * chain sources        from another node → accept; from a blocked sender → jump egress-multicast
+ *                      port and source match → accept; a pod's port → goto from-pod
  * chain from-pod       ARP from the pod's address or from none, and RARP → accept
  *                      from a link-local address → accept, or goto between-pods if limited; goto refuse-source
- * chain unrouted       from or to a link-local address → goto between-pods
+ * chain unrouted       to a blocked receiver → jump ingress-multicast
+ *                      from or to a link-local address → goto between-pods
  * chain between-pods   neighbour discovery or multicast → accept; from or to an isolated pod → drop
  * chain refuse-source  log, count and drop
  * </pre>
  */
 record AntiSpoofingTable(CompilerSettings settings) {
-
-    private static final int IGMP = 2;
-    /** The multicast bit of a MAC address, which broadcast has too. */
-    private static final int GROUP = 1;
 
     /** Begins the names of the ports that lead to other nodes. No container's port has the hyphen. */
     private static final String AGENT_PORTS = "vethwe-";
@@ -69,30 +67,32 @@ record AntiSpoofingTable(CompilerSettings settings) {
             TableName id,
             Collection<AttachedContainer> pods,
             Set<AttachedContainer> isolated,
-            Set<AttachedContainer> limited) {
+            Set<AttachedContainer> limited,
+            MulticastChains multicast) {
         List<SetSpec> sets = new ArrayList<>(List.of(
                 links(PODS, pods),
                 links(ISOLATED, isolated),
                 SetSpec.ofRanges(
                         UNROUTED,
                         List.of(FilterChains.range("::/128"), FilterChains.range("fe80::/10")),
-                        FieldType.IPV6_ADDRESS),
-                FilterChains.groups(IpVersion.IPV6)));
+                        FieldType.IPV6_ADDRESS)));
+        sets.addAll(multicast.sets());
         for (IpVersion family : IpVersion.values()) {
             sets.add(sources(family, pods));
         }
         if (!limited.isEmpty()) {
             sets.add(links(LIMITED, limited));
         }
-        List<Chain> chains = new ArrayList<>(chains(!limited.isEmpty()));
+        List<Chain> chains = new ArrayList<>(chains(!limited.isEmpty(), multicast));
+        chains.addAll(multicast.chains());
         // The hook costs every frame time, so it exists only while it can drop one.
-        if (!isolated.isEmpty() || !settings.allowMulticast()) {
-            chains.add(Chain.at(NftHook.FORWARD, HookPriority.POLICY_UNROUTED, "unrouted", forwarded()));
+        if (!isolated.isEmpty() || settings.multicast() == MulticastMode.FORBIDDEN) {
+            chains.add(Chain.at(NftHook.FORWARD, HookPriority.POLICY_UNROUTED, "unrouted", forwarded(multicast)));
         }
-        return Table.of(id, List.of(REFUSE), sets, chains);
+        return Table.of(id, List.of(REFUSE, MulticastChains.REFUSE), sets, chains);
     }
 
-    private static SetSpec links(String name, Collection<AttachedContainer> of) {
+    static SetSpec links(String name, Collection<AttachedContainer> of) {
         List<FieldValue> links =
                 of.stream().map(each -> Field.INCOMING_LINK.value(each.link())).toList();
         return SetSpec.of(name, links, FieldType.INTERFACE_INDEX);
@@ -109,38 +109,44 @@ record AntiSpoofingTable(CompilerSettings settings) {
         return SetSpec.of(SOURCES + family.number(), keys, FieldType.INTERFACE_INDEX, FieldType.address(family));
     }
 
-    private List<Chain> chains(boolean hasLimited) {
+    private List<Chain> chains(boolean hasLimited, MulticastChains multicast) {
         return List.of(
-                Chain.at(NftHook.PREROUTING, HookPriority.POLICY_SOURCES, "sources", arriving()),
+                Chain.at(NftHook.PREROUTING, HookPriority.POLICY_SOURCES, "sources", arriving(multicast)),
                 Chain.of(FROM_POD, fromPod(hasLimited)),
                 Chain.of(BETWEEN, betweenPods()),
                 FilterChains.refusing(REFUSE, "source", List.of()));
     }
 
     /** Every frame passes these rules. One from another node needs no set lookup, and nearly all others need one. */
-    private List<Rule> arriving() {
+    private static List<Rule> arriving(MulticastChains multicast) {
         List<Rule> rules = new ArrayList<>(List.of(Rule.of(NftVerdict.ACCEPT, new Match.IncomingPrefix(AGENT_PORTS))));
-        Match isUnicast = Match.noBit(Field.FRAME_DESTINATION_BEGIN, GROUP);
+        rules.addAll(multicast.arriving());
         for (IpVersion family : IpVersion.values()) {
-            Match hasOwnSource = Match.in(SOURCES + family.number(), Field.INCOMING_LINK, Field.source(family));
-            rules.add(
-                    settings.allowMulticast()
-                            ? Rule.of(NftVerdict.ACCEPT, hasOwnSource)
-                            : Rule.of(NftVerdict.ACCEPT, isUnicast, hasOwnSource));
+            rules.add(Rule.of(NftVerdict.ACCEPT, isOwn(Field.INCOMING_LINK, Field.source(family), family)));
         }
         rules.add(Rule.of(NftVerdict.goTo(FROM_POD), Match.in(PODS, Field.INCOMING_LINK)));
         return rules;
     }
 
-    private List<Rule> forwarded() {
-        List<Rule> rules = new ArrayList<>(List.of(
-                Rule.of(NftVerdict.goTo(BETWEEN), Match.in(UNROUTED, Field.IPV6_SOURCE)),
-                Rule.of(NftVerdict.goTo(BETWEEN), Match.in(UNROUTED, Field.IPV6_DESTINATION))));
-        if (!settings.allowMulticast()) {
+    /** Matches if an address is one of the pod behind a port. */
+    static Match isOwn(Field port, Field address, IpVersion family) {
+        return Match.in(SOURCES + family.number(), port, address);
+    }
+
+    static Match isUnrouted(Field address) {
+        return Match.in(UNROUTED, address);
+    }
+
+    private List<Rule> forwarded(MulticastChains multicast) {
+        List<Rule> rules = new ArrayList<>(multicast.forwarded());
+        rules.add(Rule.of(NftVerdict.goTo(BETWEEN), isUnrouted(Field.IPV6_SOURCE)));
+        rules.add(Rule.of(NftVerdict.goTo(BETWEEN), isUnrouted(Field.IPV6_DESTINATION)));
+        if (settings.multicast() == MulticastMode.FORBIDDEN) {
+            // Pods may still receive multicast, so snooping must hear their reports. They reach only the host.
             rules.add(Rule.of(
                     NftVerdict.DROP,
-                    Match.anyBit(Field.FRAME_DESTINATION_BEGIN, GROUP),
-                    Match.is(Field.PROTOCOL, IGMP),
+                    MulticastChains.HAS_GROUP_MAC,
+                    MulticastChains.IS_IGMP,
                     Match.in(PODS, Field.INCOMING_LINK)));
         }
         return rules;
@@ -154,15 +160,6 @@ record AntiSpoofingTable(CompilerSettings settings) {
                 Rule.of(NftVerdict.ACCEPT, arp, Match.noBit(Field.ARP_SENDER, -1)),
                 // A hypervisor announces a migrated guest by RARP, which claims no IP address.
                 Rule.of(NftVerdict.ACCEPT, Match.is(Field.ETHER_TYPE, EtherTypes.RARP))));
-        if (!settings.allowMulticast()) {
-            rules.addAll(FilterChains.neighbourDiscovery(NftVerdict.ACCEPT));
-            // Pods may still receive multicast, so snooping must hear their reports. They reach only the host.
-            rules.add(Rule.of(
-                    NftVerdict.ACCEPT,
-                    Match.is(Field.PROTOCOL, IGMP),
-                    Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)));
-            rules.add(Rule.of(NftVerdict.DROP, Match.anyBit(Field.FRAME_DESTINATION_BEGIN, GROUP)));
-        }
         if (hasLimited) {
             // The forward hook does not see the frames for the node itself.
             rules.add(Rule.of(
@@ -177,9 +174,9 @@ record AntiSpoofingTable(CompilerSettings settings) {
 
     private static List<Rule> betweenPods() {
         return Stream.concat(
-                        FilterChains.neighbourDiscovery(NftVerdict.ACCEPT).stream(),
+                        NeighbourDiscovery.rules(NftVerdict.ACCEPT).stream(),
                         Stream.of(
-                                Rule.of(NftVerdict.ACCEPT, Match.in("groups6", Field.IPV6_DESTINATION)),
+                                Rule.of(NftVerdict.ACCEPT, FilterChains.toGroup(IpVersion.IPV6)),
                                 Rule.of(NftVerdict.DROP, Match.in(ISOLATED, Field.INCOMING_LINK)),
                                 Rule.of(NftVerdict.DROP, Match.in(ISOLATED, Field.OUTGOING_LINK))))
                 .toList();

@@ -1,6 +1,7 @@
 package io.fastdp.policy;
 
 import io.fastdp.policy.model.ClusterRule;
+import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PolicyType;
 import java.util.List;
@@ -32,7 +33,13 @@ public record ConnectionVerdict(Side egress, Side ingress) {
         NO_RULE(false, "is isolated, and no rule allows it"),
         ACCEPTED(true, "is the subject of an Accept rule"),
         DENIED(false, "is the subject of a Deny rule"),
-        UNKNOWN_POD(false, "belongs to a pod that the API server has not reported yet");
+        UNKNOWN_POD(false, "belongs to a pod that the API server has not reported yet"),
+        // The remaining reasons are for multicast and broadcast.
+        MULTICAST_EXEMPT(true, "may use multicast, because of --allow-mcast"),
+        MULTICAST_FORBIDDEN(false, "may not send multicast, because of --allow-mcast=false"),
+        MULTICAST_DENIED(false, "is the subject of a Deny rule that no annotation lifts"),
+        ANNOTATED(true, "is isolated, and its namespace allows multicast"),
+        NOT_ANNOTATED(false, "is isolated, and its namespace does not allow multicast");
 
         private final boolean allowed;
         private final String text;
@@ -69,10 +76,25 @@ public record ConnectionVerdict(Side egress, Side ingress) {
 
         /** Why this end blocks the connection, for people. */
         public String refusal() {
+            return switch (reason) {
+                case MULTICAST_FORBIDDEN -> "multicast and broadcast are forbidden by --allow-mcast=false";
+                case MULTICAST_DENIED ->
+                    "multicast and broadcast are " + deciding().orElseThrow().outcome();
+                case NOT_ANNOTATED ->
+                    "isolated by " + isolatedBy() + ", and multicast and broadcast need the annotation "
+                            + Namespace.MULTICAST + "=true on the namespace";
+                default ->
+                    deciding()
+                            .map(ClusterMatch::outcome)
+                            .orElseGet(() -> "no rule matches, isolated by " + isolatedBy());
+            };
+        }
+
+        private String isolatedBy() {
             return deciding()
-                    .map(ClusterMatch::outcome)
-                    .orElseGet(() -> "no rule matches, isolated by "
-                            + isolating.stream().map(NamespacedName::toString).collect(Collectors.joining(", ")));
+                    .map(ClusterMatch::toString)
+                    .orElseGet(() ->
+                            isolating.stream().map(NamespacedName::toString).collect(Collectors.joining(", ")));
         }
 
         /** The rule of a cluster policy that accepts or denies the connection. */

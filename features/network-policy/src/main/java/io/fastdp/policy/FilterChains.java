@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -41,6 +42,7 @@ import java.util.Set;
  * chain refuse-unknown-egress  log, count and drop
  * chain open                   invalid → goto refuse-stray; goto allowed
  * chain allowed                of a migrated guest → accept; TCP without SYN → goto reset-stray; accept
+ * chain neighbour-discovery    on the link → accept; routed → goto refuse-stray
  * chain refuse-stray           count and drop
  * chain reset-stray            count; from a migrated guest → drop; answer with a TCP reset
  * </pre>
@@ -68,6 +70,8 @@ record FilterChains(CompilerSettings settings) {
      */
     private static final String RESET = PolicyDropChains.RESET_STRAY;
 
+    private static final Match TO_BROADCAST = Match.is(Field.DESTINATION_TYPE, Field.BROADCAST_ADDRESS);
+
     private static final String GROUPS = "groups";
     private static final String SELVES = "selves";
 
@@ -91,11 +95,20 @@ record FilterChains(CompilerSettings settings) {
      *
      * @param own names of the sets of addresses that only pods of this node can have
      * @param hasTiers whether the table has the chains of {@link TierChains}
+     * @param broadcasters the name of the set of the pods that may broadcast to their subnet in spite of their policies
      */
-    List<Chain> chains(Collection<IpVersion> families, Map<IpVersion, String> own, boolean hasTiers) {
+    List<Chain> chains(
+            Collection<IpVersion> families,
+            Map<IpVersion, String> own,
+            boolean hasTiers,
+            Optional<String> broadcasters) {
         List<Chain> chains = new ArrayList<>();
         for (PolicyType type : PolicyType.values()) {
-            List<Rule> opened = dispatch(type, families, own, hasTiers);
+            List<Rule> opened = new ArrayList<>();
+            if (type == PolicyType.EGRESS) {
+                broadcasters.ifPresent(set -> opened.add(subnetBroadcast(set)));
+            }
+            opened.addAll(dispatch(type, families, own, hasTiers));
             if (type == PolicyType.INGRESS) {
                 for (IpVersion family : IpVersion.values()) {
                     opened.add(Rule.of(RuleAction.Label.clearIn(Field.service(family)), labelled(family)));
@@ -109,12 +122,26 @@ record FilterChains(CompilerSettings settings) {
                         families.stream().map(family -> lookup(type, family)).toList()));
             }
             chains.add(refusing(refusal(type), type.toString(), exceptions(type, families)));
-            chains.add(refusing(unknown(type), type + " of an unknown pod", List.of()));
+            chains.add(refusing(unknown(type), type + " of an unknown pod", unknownExceptions(type)));
         }
         chains.add(Chain.of(OPEN, open(List.of())));
-
+        chains.add(NeighbourDiscovery.chain(NftVerdict.goTo(STRAY)));
         chains.add(Chain.of(STRAY, List.of(Rule.of(new RuleAction.Count(STRAY)), Rule.of(NftVerdict.DROP))));
         return chains;
+    }
+
+    /** One node's ranges include the broadcast address of the subnet, which is no unknown pod. */
+    private static List<Rule> unknownExceptions(PolicyType type) {
+        return type == PolicyType.INGRESS ? List.of(Rule.of(NftVerdict.ACCEPT, TO_BROADCAST)) : List.of();
+    }
+
+    /** Accepts the broadcast address of a subnet, which is not in {@link #groups}. */
+    private static Rule subnetBroadcast(String senders) {
+        return Rule.of(
+                NftVerdict.ACCEPT,
+                new Match.IsNot(Field.PROTOCOL, TCP),
+                Match.in(senders, Field.IPV4_SOURCE),
+                TO_BROADCAST);
     }
 
     /**
@@ -234,34 +261,35 @@ record FilterChains(CompilerSettings settings) {
         return Rule.of(new RuleAction.Dispatch(List.of(field(type, family)), map(type, family)));
     }
 
-    /** Rules that give a verdict to the packets to which no policy applies. */
+    /** Rules that give a verdict to the packets that these chains do not evaluate. They accept neighbour discovery at once. */
     List<Rule> exemptions(PolicyType type, IpVersion family, NftVerdict verdict) {
         List<Rule> rules = new ArrayList<>();
         if (family == IpVersion.IPV6) {
-            rules.addAll(neighbourDiscovery(verdict));
+            rules.add(NeighbourDiscovery.jump());
         }
-        // Multicast destinations are in no verdict map, so ingress needs no such rule.
-        if (type == PolicyType.EGRESS && settings.allowMulticast()) {
+        // MulticastChains has checked the sender. Groups are in no verdict map, so ingress needs no such rule.
+        if (type == PolicyType.EGRESS && settings.multicast() != MulticastMode.FORBIDDEN) {
             rules.add(Rule.of(
                     verdict,
                     // Saves the interval set lookup for nearly all packets.
-                    new Match.Between(Field.destinationFirstOctet(family), family == IpVersion.IPV4 ? 224 : 255, 255),
-                    Match.in(GROUPS + family.number(), Field.destination(family))));
+                    new Match.Between(Field.destinationFirstOctet(family), firstGroupOctet(family), 255),
+                    toGroup(family)));
         }
         return rules;
+    }
+
+    /** The lowest first octet of an address in {@link #groups}. */
+    static int firstGroupOctet(IpVersion family) {
+        return family == IpVersion.IPV4 ? 224 : 255;
+    }
+
+    static Match toGroup(IpVersion family) {
+        return Match.in(GROUPS + family.number(), Field.destination(family));
     }
 
     /** The field with the address of the pod whose policies apply. */
     static Field field(PolicyType type, IpVersion family) {
         return type == PolicyType.EGRESS ? Field.source(family) : Field.destination(family);
-    }
-
-    /** Rules for IPv6 neighbour discovery, and for MLD, which bridges need in order to forward it. */
-    static List<Rule> neighbourDiscovery(NftVerdict verdict) {
-        Match icmp = Match.is(Field.PROTOCOL, ICMPV6);
-        return List.of(
-                Rule.of(verdict, icmp, new Match.Between(Field.ICMPV6_TYPE, 130, 137)),
-                Rule.of(verdict, icmp, Match.is(Field.ICMPV6_TYPE, 143)));
     }
 
     /** @param answers names of chains that accept reply packets of connections that the kernel no longer tracks */
@@ -347,10 +375,7 @@ record FilterChains(CompilerSettings settings) {
 
     /** The set of multicast addresses and, for IPv4, the broadcast address. */
     static SetSpec groups(IpVersion family) {
-        List<Range> groups = family == IpVersion.IPV4
-                ? List.of(range("224.0.0.0/4"), range("255.255.255.255/32"))
-                : List.of(range("ff00::/8"));
-        return SetSpec.ofRanges(GROUPS + family.number(), groups, FieldType.address(family));
+        return SetSpec.ofRanges(GROUPS + family.number(), MulticastRules.groups(family), FieldType.address(family));
     }
 
     static Range range(String prefix) {

@@ -6,6 +6,7 @@ import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.ConnectionVerdict.Reason;
 import io.fastdp.policy.TierCompiler.Subject;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.DomainName;
@@ -94,6 +95,7 @@ final class NodePolicyCompiler {
         private final PolicyObjectCache cluster;
         private final Collection<ActivePod> pods;
         private final NodeInputs now;
+        private final MulticastRules multicast;
         private final List<ActivePod> local;
         private final Set<IpVersion> families;
         private final TableParts table = new TableParts();
@@ -107,6 +109,7 @@ final class NodePolicyCompiler {
             this.pods = pods;
             this.cluster = cluster;
             this.now = now;
+            this.multicast = new MulticastRules(settings.multicast(), now.network());
             this.local = pods.stream()
                     .filter(member -> isLocal(member)
                             || !cluster.attachments(member.pod().name()).isEmpty())
@@ -273,7 +276,7 @@ final class NodePolicyCompiler {
                         table.add(set);
                         network.put(family, set.name());
                     });
-            filter.chains(families, ownSets, hasTiers()).forEach(table::add);
+            filter.chains(families, ownSets, hasTiers(), addBroadcasters()).forEach(table::add);
             FilterChains.addPickupChains(table, families, addresses(each -> settings.resumes(each.pod())));
             BaseChains base = new BaseChains(
                     network, network.containsKey(IpVersion.IPV4) ? Optional.of(ipv4OfPods()) : Optional.empty(), names);
@@ -284,6 +287,46 @@ final class NodePolicyCompiler {
                 base.combined().forEach(table::add);
             }
             return network;
+        }
+
+        /** Returns the name of the set, unless it would be empty. */
+        private Optional<String> addBroadcasters() {
+            List<InetAddress> all =
+                    addresses(each -> (each.filter().egress().isIsolated() || isDenied(each, PolicyType.EGRESS))
+                            && allowsMulticast(each, PolicyType.EGRESS));
+            return all.isEmpty() || !families.contains(IpVersion.IPV4)
+                    ? Optional.empty()
+                    : Optional.of(table.add(TableParts.addresses("broadcasters4", all, IpVersion.IPV4)));
+        }
+
+        private boolean allowsMulticast(Subject subject, PolicyType type) {
+            if (multicast.ofFlag(type).isEmpty()
+                    && subject.has(policy -> now.refused().contains(policy.name())
+                            && !policy.rules(type).isEmpty())) {
+                return false;
+            }
+            // The verdict does not depend on which of the pod's policies isolate it in this direction.
+            List<NamespacedName> isolating = subject.filter().side(type).isIsolated()
+                    ? List.copyOf(subject.filter().policies())
+                    : List.of();
+            return multicast
+                    .side(subject.pod(), type, isolating, subject.policies())
+                    .reason()
+                    .allowed();
+        }
+
+        /** The containers of these pods that may not send, or not receive, multicast and broadcast. */
+        private Set<AttachedContainer> withoutMulticast(List<AttachedContainer> pods, PolicyType type) {
+            Optional<Reason> ofFlag = multicast.ofFlag(type);
+            if (ofFlag.isPresent()) {
+                return ofFlag.get().allowed() ? Set.of() : Set.copyOf(pods);
+            }
+            Set<AttachedContainer> blocked = new HashSet<>(unknown);
+            subjects.stream()
+                    .filter(each -> !allowsMulticast(each, type))
+                    .forEach(each ->
+                            blocked.addAll(cluster.attachments(each.pod().pod().name())));
+            return blocked;
         }
 
         /** A pod that is isolated only for ingress counts, because its stray packets are refused. */
@@ -343,7 +386,9 @@ final class NodePolicyCompiler {
                     limited.addAll(attached);
                 }
             }
-            return Optional.of(guard.table(PolicyState.GUARD, pods, isolated, limited));
+            MulticastChains blocked = new MulticastChains(
+                    withoutMulticast(pods, PolicyType.EGRESS), withoutMulticast(pods, PolicyType.INGRESS));
+            return Optional.of(guard.table(PolicyState.GUARD, pods, isolated, limited, blocked));
         }
     }
 }

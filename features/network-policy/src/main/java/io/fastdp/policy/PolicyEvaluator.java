@@ -65,6 +65,7 @@ public final class PolicyEvaluator {
             ClusterNodes nodes,
             Map<InetAddress, NodeSourceAddress> sources,
             List<Range> network,
+            MulticastMode multicast,
             DnsAnswerCache learnt,
             boolean isComplete) {
         Optional<String> nodeAt(InetAddress address) {
@@ -90,6 +91,7 @@ public final class PolicyEvaluator {
         this.assumed = assumed;
     }
 
+    /** If one end is a group, the verdict is whether the other end may send to it, or receive from it. */
     public ConnectionVerdict explain(AttemptedConnection flow) {
         return new ConnectionVerdict(side(PolicyType.EGRESS, flow), side(PolicyType.INGRESS, flow));
     }
@@ -101,7 +103,14 @@ public final class PolicyEvaluator {
     public PolicyEvaluator ofForwarded() {
         return new PolicyEvaluator(
                 cluster,
-                new Scope(scope.node(), scope.nodes(), Map.of(), scope.network(), scope.learnt(), scope.isComplete()),
+                new Scope(
+                        scope.node(),
+                        scope.nodes(),
+                        Map.of(),
+                        scope.network(),
+                        scope.multicast(),
+                        scope.learnt(),
+                        scope.isComplete()),
                 assumed,
                 clusterPolicies,
                 recordedNames);
@@ -257,6 +266,29 @@ public final class PolicyEvaluator {
         return cluster.at(address).map(member -> member.pod().node());
     }
 
+    /** Whether an address is that of a multicast group, or a broadcast address. */
+    public boolean isGroup(InetAddress address) {
+        return multicastRules().isGroup(address);
+    }
+
+    /** Whether a pod may send, or receive, multicast and broadcast. */
+    public Side multicast(NamespacedName pod, PolicyType type) {
+        return cluster.activePod(pod)
+                .map(member -> multicast(member, type))
+                .orElseGet(() -> side(type, Reason.UNKNOWN_POD, Optional.empty()));
+    }
+
+    private Side multicast(ActivePod member, PolicyType type) {
+        List<NamespacedName> isolating =
+                isolating(member.pod(), type).stream().map(NetworkPolicy::name).toList();
+        return multicastRules()
+                .side(member, type, isolating, applying(member.pod().name(), type));
+    }
+
+    private MulticastRules multicastRules() {
+        return new MulticastRules(scope.multicast(), scope.network());
+    }
+
     private Side side(PolicyType type, AttemptedConnection flow) {
         boolean isSource = type == PolicyType.EGRESS;
         InetAddress own = isSource ? flow.source() : flow.destination();
@@ -264,6 +296,9 @@ public final class PolicyEvaluator {
         Optional<ActivePod> subject = cluster.at(own);
         if (subject.isEmpty() || cluster.isUnknown(own)) {
             return side(type, cluster.isUnknown(own) ? Reason.UNKNOWN_POD : Reason.NO_POD, subject);
+        }
+        if (isGroup(other)) {
+            return multicast(subject.get(), type);
         }
         Pod pod = subject.get().pod();
         boolean isOwnNode = scope.nodeAt(other).filter(pod.node()::equals).isPresent();

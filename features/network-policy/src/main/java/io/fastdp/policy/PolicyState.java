@@ -457,7 +457,9 @@ public final class PolicyState {
             sourcesNow.put(each.bridgeAddress(), each);
         }
         return new PolicyEvaluator(
-                cluster, new PolicyEvaluator.Scope(node, nodes, sourcesNow, network, learnt, isComplete()));
+                cluster,
+                new PolicyEvaluator.Scope(
+                        node, nodes, sourcesNow, network, settings.multicast(), learnt, isComplete()));
     }
 
     /** The errors in the cluster's policies. */

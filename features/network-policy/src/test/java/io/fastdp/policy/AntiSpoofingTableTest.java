@@ -32,7 +32,8 @@ class AntiSpoofingTableTest {
     private static final int IPV6 = 0x86dd;
 
     private static PolicyState state(boolean multicast) {
-        PolicyState state = new PolicyState(new CompilerSettings("here", multicast, true));
+        PolicyState state = new PolicyState(
+                new CompilerSettings("here", multicast ? MulticastMode.EXEMPT : MulticastMode.FORBIDDEN, true));
         feed(state, Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
         for (String name : List.of("web", "free")) {
             feed(
@@ -153,7 +154,9 @@ class AntiSpoofingTableTest {
         Packet packet = frame(from, source, destination).with(Field.OUTGOING_LINK, to);
 
         assertThat(passes(true, NftHook.FORWARD, packet)).isEqualTo(passes);
-        packet.with(Field.PROTOCOL, FilterChains.ICMPV6).with(Field.ICMPV6_TYPE, 135);
+        packet.with(Field.PROTOCOL, FilterChains.ICMPV6)
+                .with(Field.ICMPV6_TYPE, 135)
+                .with(Field.HOP_LIMIT, 255);
         assertThat(passes(true, NftHook.FORWARD, packet))
                 .as("neighbour discovery")
                 .isTrue();
@@ -185,7 +188,7 @@ class AntiSpoofingTableTest {
 
     @Test
     void guardCanBeSwitchedOff() {
-        PolicyState state = new PolicyState(new CompilerSettings("here", true, false));
+        PolicyState state = new PolicyState(new CompilerSettings("here", MulticastMode.BY_POLICY, false));
 
         assertThat(state.compile().tables()).extracting(Table::name).containsExactly(PolicyState.FILTER);
     }

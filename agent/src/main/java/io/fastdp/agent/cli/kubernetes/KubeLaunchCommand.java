@@ -7,6 +7,7 @@ import io.fastdp.agent.cli.launch.FlagValues;
 import io.fastdp.agent.cli.launch.KubeadmNetwork;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchConfigReader;
+import io.fastdp.agent.cli.launch.LaunchVariable;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.PeerNameDerivation;
 import io.fastdp.agent.cli.terminal.Console;
@@ -27,6 +28,7 @@ import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.NodeList;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.MulticastMode;
 import io.fastdp.policy.enforcement.PolicyOptions;
 import io.fastdp.policy.model.AddressParser;
 import java.io.IOException;
@@ -243,7 +245,14 @@ public final class KubeLaunchCommand {
                     .orElseThrow(() -> FlagException.fatal("--policy-dns-servers: \"" + each
                             + "\" is not an IP address: list addresses without ports, separated by commas")));
         }
-        return new PolicyOptions(values.on(LaunchFlag.ALLOW_MCAST), values.on(LaunchFlag.STRICT_POLICIES), servers);
+        return new PolicyOptions(multicast(values), values.on(LaunchFlag.STRICT_POLICIES), servers);
+    }
+
+    private static MulticastMode multicast(FlagValues values) {
+        if (!values.isGiven(LaunchFlag.ALLOW_MCAST)) {
+            return MulticastMode.BY_POLICY;
+        }
+        return values.on(LaunchFlag.ALLOW_MCAST) ? MulticastMode.EXEMPT : MulticastMode.FORBIDDEN;
     }
 
     /** Resolves a peer name conflict caused by a cloned machine id: the second node takes a random name. */
@@ -285,6 +294,12 @@ public final class KubeLaunchCommand {
         if (isSecondary && !variables.exposed().isEmpty()) {
             throw FlagException.fatal(
                     "a secondary network cannot use WEAVE_EXPOSE_IP, because the host has no address in it");
+        }
+        if (isSecondary
+                && config.mesh().password().isEmpty()
+                && environment.containsKey(LaunchVariable.WEAVE_PASSWORD.name())) {
+            throw FlagException.fatal("WEAVE_PASSWORD is empty, so the secondary network would not be encrypted: store"
+                    + " a password under the key \"password\" of its Secret, or remove the variable to do without one");
         }
         if (isSecondary) {
             checkRoutes(config, List.of());

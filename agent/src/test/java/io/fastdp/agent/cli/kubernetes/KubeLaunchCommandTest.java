@@ -27,6 +27,7 @@ import io.fastdp.kubernetes.api.NodeList;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.MulticastMode;
 import io.fastdp.policy.enforcement.PolicyOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -341,10 +342,19 @@ class KubeLaunchCommandTest {
 
         assertThat(enforced)
                 .contains(new PolicyOptions(
-                        false, true, Set.of(InetAddresses.forString("10.0.0.2"), InetAddresses.forString("fd00::2"))));
+                        MulticastMode.FORBIDDEN,
+                        true,
+                        Set.of(InetAddresses.forString("10.0.0.2"), InetAddresses.forString("fd00::2"))));
         assertThat(config.withoutEffect())
                 .hasSize(2)
                 .allMatch(line -> line.contains("has no effect yet: network policies need neither"));
+    }
+
+    @Test
+    void explicitAllowMcastExemptsMulticastFromPolicies() throws IOException {
+        launch("--allow-mcast");
+
+        assertThat(enforced.map(PolicyOptions::multicast)).contains(MulticastMode.EXEMPT);
     }
 
     @Test
@@ -544,6 +554,7 @@ class KubeLaunchCommandTest {
         "IPALLOC_RANGE6, fd00:1::/56, overlaps a node's pod CIDR fd00:1::/64: choose another with IPALLOC_RANGE6",
         "SERVICE_CIDRS, 198.18.0.0/15, overlaps the Service range 198.18.0.0/15",
         "KUBERNETES_SERVICE_HOST, 198.18.0.1, overlaps the API server's address",
+        "WEAVE_PASSWORD, '', would not be encrypted",
         "WEAVE_EXPOSE_IP, 198.18.0.1/16, cannot use WEAVE_EXPOSE_IP",
         "EXTRA_ARGS, --direct-routing, cannot use --direct-routing",
         "EXTRA_ARGS, --expect-npc, cannot use --expect-npc",

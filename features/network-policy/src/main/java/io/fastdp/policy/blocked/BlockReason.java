@@ -3,6 +3,7 @@ package io.fastdp.policy.blocked;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.policy.ConnectionVerdict;
+import io.fastdp.policy.ConnectionVerdict.Reason;
 import io.fastdp.policy.ConnectionVerdict.Side;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.model.ClusterPolicy;
@@ -36,13 +37,28 @@ public record BlockReason(
         if (packet.refusedBy().isEmpty()) {
             return new Explanation(() -> forgery(packet), Optional.empty());
         }
+        if (packet.source().isLinkLocalAddress() && packet.destination().isMulticastAddress()) {
+            return new Explanation(() -> linkLocalMulticast(packet), Optional.empty());
+        }
         PolicyEvaluator judge =
                 packet.ofNode() ? policies.get() : policies.get().ofForwarded();
         ConnectionVerdict verdict = judge.explain(packet.flow());
         Side side = verdict.side(packet.refusedBy().get());
         return new Explanation(
                 () -> text(packet, judge, verdict, side),
-                side.reason() == ConnectionVerdict.Reason.DENIED ? side.deciding() : Optional.empty());
+                side.reason() == Reason.DENIED || side.reason() == Reason.MULTICAST_DENIED
+                        ? side.deciding()
+                        : Optional.empty());
+    }
+
+    /** Only the port shows which pod has a link-local address. */
+    private String linkLocalMulticast(DroppedPacket packet) {
+        PolicyEvaluator evaluator = policies.get();
+        return podAtPort
+                .apply(packet.incoming().value())
+                .map(pod -> pod + " to " + InetAddresses.toAddrString(packet.destination()) + ", egress "
+                        + reason(evaluator.multicast(pod, PolicyType.EGRESS), evaluator))
+                .orElse("the sender is no pod of this node any more");
     }
 
     private String forgery(DroppedPacket packet) {
@@ -99,6 +115,7 @@ public record BlockReason(
                                 .collect(Collectors.joining(", "))
                         + ": no rule matches";
             case DENIED -> side.deciding().orElseThrow().outcome();
+            case NOT_ANNOTATED, MULTICAST_DENIED, MULTICAST_FORBIDDEN -> side.refusal();
             case UNKNOWN_POD, NO_POD -> "closed until the API server reports the pod";
             default -> "not allowed at the time, but allowed now";
         };

@@ -112,18 +112,19 @@ public final class PolicyAgent implements PolicyControl {
         return agent;
     }
 
-    /** Without the nftables bridge family, pods can spoof source addresses; everything else is still enforced. */
+    /** Without the nftables bridge family, pods can spoof source addresses and use multicast; the rest is enforced. */
     private static CompilerSettings settings(String node, PolicyOptions options, NetlinkKernel kernel) {
         boolean guards = true;
         try {
             PolicyTables.probe(kernel, NftFamily.BRIDGE);
         } catch (NetlinkException e) {
             LOG.warn(
-                    "Pods can spoof source addresses, since this kernel has no nftables for bridges: {}",
+                    "Pods can spoof source addresses, and network policies do not apply to multicast and broadcast,"
+                            + " since this kernel has no nftables for bridges: {}",
                     e.getMessage());
             guards = false;
         }
-        return new CompilerSettings(node, options.allowMulticast(), guards, !options.strict());
+        return new CompilerSettings(node, options.multicast(), guards, !options.strict());
     }
 
     private void begin(PolicyHost host) {

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftEvent;
 import io.fastdp.policy.ClusterPolicySources;
+import io.fastdp.policy.MulticastMode;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
@@ -107,7 +108,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         this.handover = handover;
         this.errors = errors;
         this.preconditions = new EnforcementPreconditions(host, tables, errors);
-        this.hadWork = !state.settings().allowMulticast(); // multicast must be blocked even if there are no policies
+        this.hadWork = state.settings().multicast() == MulticastMode.FORBIDDEN; // even if there are no policies
     }
 
     /** Records what the previous agent has left in the kernel. Call it before the first {@link #sync}. */

@@ -11,6 +11,7 @@ import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.policy.model.ClusterRule;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
+import io.fastdp.policy.model.PolicyType;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -234,8 +235,24 @@ final class ConnectionReport {
             case SAME_POD -> "allowed, a pod always reaches itself";
             case OWN_NODE -> "allowed, a pod and its own node always reach each other";
             case UNKNOWN_POD -> "blocked until the API server reports the pod of " + end.name();
-            case NO_POD -> "not filtered, " + whyNoPod(end);
+            case NO_POD -> isGroup(end) ? ofGroup(side, end) : "not filtered, " + whyNoPod(end);
+            case MULTICAST_EXEMPT -> "allowed, --allow-mcast exempts multicast and broadcast";
+            case ANNOTATED ->
+                "allowed, an annotation of its namespace allows multicast and broadcast for " + end.name();
+            case NOT_ANNOTATED, MULTICAST_DENIED, MULTICAST_FORBIDDEN -> "blocked, " + side.refusal();
         };
+    }
+
+    private boolean isGroup(ConnectionEndpoint end) {
+        return end.pod().isEmpty() && evaluator.isGroup(end.addresses().get(0));
+    }
+
+    private static String ofGroup(Side side, ConnectionEndpoint group) {
+        return side.type() == PolicyType.INGRESS
+                ? "depends on each receiver; to check one, give " + group.name()
+                        + " as the source and that pod as the destination"
+                : "depends on each sender; to check one, give that pod as the source and " + group.name()
+                        + " as the destination";
     }
 
     private String whyNoPod(ConnectionEndpoint end) {
@@ -294,10 +311,13 @@ final class ConnectionReport {
     private static boolean isIsolated(Side side) {
         return side.reason() == Reason.RULE
                 || side.reason() == Reason.NO_RULE
+                || side.reason() == Reason.NOT_ANNOTATED
                 || side.deciding().isPresent();
     }
 
     private boolean isOutside(ConnectionEndpoint end) {
-        return end.pod().isEmpty() && evaluator.nodeAt(end.addresses().get(0)).isEmpty();
+        return end.pod().isEmpty()
+                && !isGroup(end)
+                && evaluator.nodeAt(end.addresses().get(0)).isEmpty();
     }
 }

@@ -17,7 +17,7 @@ public final class PodAndNamespaceReader {
      */
     public static final List<String> POD_FIELDS = List.of(
             "metadata.labels",
-            "metadata.annotations." + PodObject.MIRROR.replace(".", "\\."),
+            annotation(PodObject.MIRROR),
             "metadata.deletionTimestamp",
             "spec.nodeName",
             "spec.hostNetwork",
@@ -28,9 +28,17 @@ public final class PodAndNamespaceReader {
             "status.podIP",
             "status.podIPs");
 
-    public static final List<String> NAMESPACE_FIELDS = List.of("metadata.labels");
+    /** OVN-Kubernetes' name for {@link Namespace#MULTICAST}, which counts if that is absent. */
+    private static final String OVN_MULTICAST = "k8s.ovn.org/multicast-enabled";
+
+    public static final List<String> NAMESPACE_FIELDS =
+            List.of("metadata.labels", annotation(Namespace.MULTICAST), annotation(OVN_MULTICAST));
 
     private PodAndNamespaceReader() {}
+
+    private static String annotation(String name) {
+        return "metadata.annotations." + name.replace(".", "\\.");
+    }
 
     /** The name of any object; the namespace is blank if its kind has none. */
     static NamespacedName name(ObjectMeta metadata) {
@@ -42,7 +50,9 @@ public final class PodAndNamespaceReader {
         String name = metadata.name().intern();
         Map<String, String> labels = labels(metadata);
         labels.put(Namespace.NAME_LABEL, name);
-        return new Namespace(name, labels);
+        Map<String, String> annotations = metadata.annotations();
+        String multicast = annotations.getOrDefault(Namespace.MULTICAST, annotations.getOrDefault(OVN_MULTICAST, ""));
+        return new Namespace(name, labels, Boolean.parseBoolean(multicast));
     }
 
     /** Reads {@link #POD_FIELDS}. */

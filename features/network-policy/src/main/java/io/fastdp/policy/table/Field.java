@@ -18,6 +18,10 @@ public enum Field {
     /** The first octet of the destination; the rule must also match the whole address. */
     IPV4_DESTINATION_BEGIN(FieldType.PROTOCOL, PacketField.network(16, 1)),
     IPV6_DESTINATION_BEGIN(FieldType.PROTOCOL, PacketField.network(24, 1)),
+    /** The first two octets of the destination; the rule must also match {@link #HOP_LIMIT} or an IPv6 address. */
+    IPV6_DESTINATION_PREFIX(FieldType.PORT, PacketField.network(24, 2)),
+    /** Only IPv6 packets have it. */
+    HOP_LIMIT(FieldType.PROTOCOL, PacketField.network(7, 1)),
     /** The type of service of IPv4; its bits can be changed by {@link RuleAction.Label}. */
     IPV4_SERVICE(FieldType.PROTOCOL, PacketField.network(1, 1)),
     /** The first two octets of IPv6, with the traffic class in their middle. */
@@ -61,6 +65,7 @@ public enum Field {
     public static final int ESTABLISHED = 2;
     public static final int RELATED = 4;
     public static final int OWN_ADDRESS = 2; // RTN_LOCAL of linux/rtnetlink.h
+    public static final int BROADCAST_ADDRESS = 3; // RTN_BROADCAST
 
     private final FieldType type;
 

@@ -105,6 +105,10 @@ public final class RuleEncoder {
                 all.add(notIn.field());
             } else if (match instanceof Match.Address address) {
                 all.add(address.field());
+            } else if (match instanceof Match.Between between) {
+                all.add(between.field());
+            } else if (match instanceof Match.IsNot other) {
+                all.add(other.field());
             }
         }
         if (rule.action() instanceof RuleAction.Dispatch dispatch) {
@@ -119,6 +123,7 @@ public final class RuleEncoder {
         boolean ipv6 = all.contains(Field.IPV6_SOURCE)
                 || all.contains(Field.IPV6_DESTINATION)
                 || all.contains(Field.IPV6_ORIGINAL_DESTINATION)
+                || all.contains(Field.HOP_LIMIT)
                 || all.contains(Field.IPV6_SERVICE);
         if (!ipv4 && !ipv6) {
             return;

@@ -19,6 +19,7 @@ import io.fastdp.netlink.nft.RefusedChangeException;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.CompilerSettings;
+import io.fastdp.policy.MulticastMode;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.conntrack.ConntrackCleaner;
@@ -148,7 +149,7 @@ class PolicyEnforcerTest {
     }
 
     private PolicyEnforcer enforcer() {
-        PolicyState state = new PolicyState(new CompilerSettings(NODE, options.allowMulticast(), true));
+        PolicyState state = new PolicyState(new CompilerSettings(NODE, options.multicast(), true));
         return new PolicyEnforcer(
                 state,
                 host,
@@ -285,7 +286,7 @@ class PolicyEnforcerTest {
 
     @Test
     void multicastsAreForbiddenAlsoWhereThereAreNoPolicies() throws IOException {
-        options = new PolicyOptions(false, false, Set.of());
+        options = new PolicyOptions(MulticastMode.FORBIDDEN, false, Set.of());
         enforcer = enforcer();
         know();
 
@@ -403,7 +404,7 @@ class PolicyEnforcerTest {
 
     @Test
     void forbiddenConnectionsEndInStrictMode() throws IOException {
-        options = new PolicyOptions(true, true, Set.of());
+        options = new PolicyOptions(MulticastMode.BY_POLICY, true, Set.of());
         enforcer = enforcer();
         know();
         cluster();
@@ -426,7 +427,7 @@ class PolicyEnforcerTest {
 
     @Test
     void policiesAreEnforcedWithoutConnectionTracking() throws IOException {
-        options = new PolicyOptions(true, true, Set.of());
+        options = new PolicyOptions(MulticastMode.BY_POLICY, true, Set.of());
         isTracking = false;
         enforcer = enforcer();
         know();

@@ -42,6 +42,9 @@ public final class PacketFilter {
                         field == Field.IPV4_DESTINATION ? Field.IPV4_DESTINATION_BEGIN : Field.IPV6_DESTINATION_BEGIN,
                         FieldValue.u8(Byte.toUnsignedInt(value.octets()[0])));
             }
+            if (field == Field.IPV6_DESTINATION) {
+                fields.put(Field.IPV6_DESTINATION_PREFIX, FieldValue.of(Arrays.copyOf(value.octets(), 2)));
+            }
             return this;
         }
 

@@ -85,11 +85,16 @@ class DatapathPolicyIT {
                     .mismatches();
 
             assertThat(wrong).as(first.status() + second.status()).isEmpty();
+            first.api()
+                    .put(
+                            "namespaces",
+                            KubernetesNode.object(
+                                    "{'metadata':{'name':'shop','annotations':{'fastdp.io/multicast-enabled':'true'}}}"));
             assertGroupReceives(first.lab(), job, List.of(near, far, free));
         }
     }
 
-    /** Policies leave multicasts alone, also of pods and to pods that they isolate. */
+    /** With the annotation, multicast passes also from and to isolated pods. */
     private static void assertGroupReceives(Lab lab, TestPod from, List<TestPod> members) {
         for (TestPod member : members) {
             try (MulticastSocket receiver = lab.inside(member.toString(), DatapathPolicyIT::join)) {
