@@ -1,5 +1,5 @@
 # fastdp as a secondary network, beside any other pod network: kubectl apply -f deploy/secondary.yaml
-# Install Multus first. docs/guides/secondary-network.md explains how to set a password and how to attach a pod.
+# Install Multus and store a password first. docs/guides/secondary-network.md explains that, and how to attach a pod.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -150,13 +150,12 @@ spec:
           env:
             - name: SECONDARY_NETWORK
               value: "1"
-            # Encrypts the traffic between nodes, if this Secret exists when the agent starts.
+            # Encrypts the traffic between nodes. The agent does not start without this Secret.
             - name: WEAVE_PASSWORD
               valueFrom:
                 secretKeyRef:
                   name: fastdp-secondary
                   key: password
-                  optional: true
             # "1" sends each multicast group only to the nodes that have subscribers. See docs/guides/multicast.md.
             - name: MULTICAST_SNOOPING
               value: "0"

@@ -92,8 +92,10 @@ final class Maintenance {
                             setup.links().retryMissed();
                             return false;
                         })));
-        isolation.ifPresent(
-                it -> programmer.every(LIST_INTERVAL, "the way through the host's firewall", it::checkFirewall));
+        isolation.ifPresent(it -> {
+            programmer.every(LIST_INTERVAL, "the way through the host's firewall", it::checkFirewall);
+            programmer.every(LIST_INTERVAL, "the filters in the containers", it::checkContainers);
+        });
         programmer.every(LIST_INTERVAL, "attached interfaces", host::search);
         programmer.every(
                 LIST_INTERVAL,

@@ -6,6 +6,7 @@ import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
@@ -70,6 +71,7 @@ public final class ContainerEndConfigurer {
         if (options.secondary()) {
             LinkSettings.useOwnAddressesOnly(link.name());
             LinkSettings.disableForwarding(link.name());
+            OtherAddressFilter.ensure(NetlinkKernel.host(), List.of(link.index()));
         }
         if (options.mtu().isPresent() && options.mtu().getAsInt() != link.mtu()) {
             inside.links().setMtu(link.index(), options.mtu().getAsInt());

@@ -1,6 +1,7 @@
 package io.fastdp.controller.secondary;
 
 import io.fastdp.base.log.OpenProblems;
+import io.fastdp.controller.attach.OtherAddressFilter;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -111,6 +112,11 @@ public final class HostIsolation implements Closeable {
         if (link.isPresent()) {
             returnRoutes.ensure(link.get());
         }
+    }
+
+    /** Keeps the network from reaching the other addresses of its containers, if their filters are missing. */
+    public void checkContainers() throws IOException {
+        OtherAddressFilter.ensureAll(route, bridge);
     }
 
     private void restoreTables() throws NetlinkException {

@@ -52,7 +52,21 @@ class SecondaryManifestTest {
     }
 
     @Test
-    void aNamedSecretReplacesTheOptionalOne() throws IOException {
+    void theAgentDoesNotStartWithoutItsSecret() throws IOException {
+        assertThat(Manifest.read("secondary.yaml").agent().getEnv())
+                .filteredOn(variable -> variable.getName().equals("WEAVE_PASSWORD"))
+                .extracting(variable -> variable.getValueFrom().getSecretKeyRef())
+                .containsExactly(new SecretKeySelector("password", "fastdp-secondary", null));
+    }
+
+    @Test
+    void anExplicitlyEmptyPasswordRemovesTheVariable() {
+        assertThat(Manifest.renderChart("mode=secondary", "env.WEAVE_PASSWORD="))
+                .doesNotContain("WEAVE_PASSWORD");
+    }
+
+    @Test
+    void aNamedSecretReplacesTheDefaultOne() throws IOException {
         Manifest manifest = Manifest.parse(Manifest.renderChart("mode=secondary", "passwordSecret=mine"));
 
         assertThat(manifest.agent().getEnv())

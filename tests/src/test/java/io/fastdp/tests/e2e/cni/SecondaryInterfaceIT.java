@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -74,6 +75,45 @@ class SecondaryInterfaceIT {
         assertThat(shell(sender, "ip route get 239.1.1.1; ip route get ff05::1234"))
                 .doesNotContain("net");
         assertThat(primaryInterface(sender)).isEqualTo(before);
+    }
+
+    @Test
+    void theOtherAddressesOfAPodAreNotReachable() throws Exception {
+        TestPod client = pod("client", "");
+        TestPod server = pod("server", "10.32.0.7/12");
+        call(1, "ADD", client, "net1", "");
+        call(2, "ADD", server, "net1", ",'runtimeConfig':{'ips':['10.32.0.7/12']}");
+        shell(server, "ip address add 10.40.0.7/12 dev net1; sysctl -qw net.ipv4.icmp_echo_ignore_broadcasts=0");
+        shell(client, """
+                ip link delete eth0
+                ip route add 10.244.0.0/24 via 10.32.0.7
+                ip route add fd00:244::/64 via %s
+                """.formatted(server.withDerivedIpv6("fd00:32::/64").address()));
+        List<String> own = List.of(
+                "10.32.0.7", "10.40.0.7", server.withDerivedIpv6("fd00:32::/64").address());
+        List<String> others = List.of("10.244.0.2", "10.244.0.255", "fd00:244::2");
+        client.awaitPing(server, this::logs);
+
+        assertThat(own).allMatch(address -> answers(client, address));
+        assertThat(others).noneMatch(address -> answers(client, address));
+
+        // The pod is now like one that an earlier release has attached.
+        agents.get(1).stop();
+        shell(server, "nft flush ruleset");
+        assertThat(others).allMatch(address -> answers(client, address));
+
+        Agent next = CniPluginIT.launch(nodes.get(1), nodes, "--secondary", "--ipalloc-range6=fd00:32::/64");
+        Await.until(
+                "the filter",
+                Lab.COMMAND_LIMIT,
+                next::log,
+                () -> shell(server, "nft list ruleset").contains("drop"));
+        client.awaitPing(server, next::log);
+        assertThat(others).noneMatch(address -> answers(client, address));
+    }
+
+    private static boolean answers(TestPod client, String address) {
+        return client.run("ping", "-c1", "-i0.2", "-w2", address).succeeded();
     }
 
     @Test

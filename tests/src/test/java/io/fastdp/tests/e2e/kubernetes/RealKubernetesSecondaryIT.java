@@ -97,6 +97,21 @@ class RealKubernetesSecondaryIT {
         ContinuousPing primaryPing = ContinuousPing.start(talker, listener);
 
         kubernetes.kubectl("apply", "-f", "deploy/admission.yaml", "-f", "deploy/secondary.yaml");
+        Await.until(
+                "the kubelet's refusal to start an agent without its Secret",
+                Lab.COMMAND_LIMIT.multipliedBy(3),
+                kubernetes::logs,
+                () -> kubernetes
+                        .kubectl("-n", "kube-system", "get", "pods", "-l", "name=fastdp-secondary")
+                        .contains("CreateContainerConfigError"));
+        kubernetes.kubectl(
+                "-n",
+                "kube-system",
+                "create",
+                "secret",
+                "generic",
+                "fastdp-secondary",
+                "--from-literal=password=Zq3vN8xK1mB7tR5yW2cH9dLp");
         kubernetes.kubectl("-n", "kube-system", "rollout", "status", "daemonset/fastdp-secondary");
         attach(1, talker);
         TestPod onSecondary = attach(2, listener);
@@ -105,7 +120,8 @@ class RealKubernetesSecondaryIT {
         group.awaitDatagramFrom(talker, kubernetes::logs);
         assertThat(listener.run("ip", "maddress", "show", "net1").output()).contains("239.1.1.1");
         talker.awaitPing(onSecondary, kubernetes::logs);
-        assertThat(lab.node(1).fastdp("status", "connections").output()).contains("established fastdp");
+        assertThat(lab.node(1).fastdp("status", "connections").output())
+                .containsPattern("established encrypted +fastdp");
         awaitServicesAndProbes(talker, listener);
         assertThat(primaryNetwork()).isEqualTo(before);
         assertThat(kubernetes.kubectl("-n", "kube-system", "logs", "-l", "name=fastdp-secondary", "--tail=-1"))
