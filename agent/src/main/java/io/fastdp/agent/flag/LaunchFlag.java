@@ -152,9 +152,9 @@ public enum LaunchFlag {
     EXPECT_NPC(Group.FIREWALL, """
             Install the firewall rules for a separate network policy controller, such as Weave Net's `weave-npc`. No
             traffic reaches a container until that controller allows it."""),
-    ALLOW_MCAST(Group.FIREWALL, Kind.SWITCH, "", "true", """
-            Exempt multicast and broadcast traffic from network policies. This is on by default. With
-            `--allow-mcast=false`, pods cannot send such traffic."""),
+    ALLOW_MCAST(Group.FIREWALL, """
+            Exempt multicast and broadcast traffic from network policies. Without this flag, an isolated pod needs an
+            annotation on its namespace for such traffic. With `--allow-mcast=false`, no pod can send it."""),
     STRICT_POLICIES(Group.FIREWALL, """
             When a network policy changes, also close the existing connections that it no longer allows."""),
     POLICY_DNS_SERVERS(Group.FIREWALL, Kind.TEXT, "ADDRESS,...", "", """

@@ -136,7 +136,8 @@ final class TraceTally {
             case SOURCES, GATEWAY -> Optional.of(LossCause.FORGED_SOURCE);
             case ROUTED -> Optional.of(LossCause.ROUTED_SOURCE);
             case POLICY ->
-                flow.isFlooded() && flow.port() == 0 && flow.protocol() != EtherTypes.ARP
+                (flow.isFlooded() && flow.port() == 0 && flow.protocol() != EtherTypes.ARP)
+                                || event.chain().equals(PolicyDropChains.OTHER_DESTINATION)
                         ? Optional.empty()
                         : Optional.of(ofPolicy(event.chain()));
             case SUBNETS, SECONDARY, HOST_ONLY ->

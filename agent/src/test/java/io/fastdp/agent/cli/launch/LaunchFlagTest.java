@@ -16,7 +16,7 @@ class LaunchFlagTest {
             admit TEXT ""
             admit-routed TEXT ""
             advertise-address TEXT ""
-            allow-mcast SWITCH "true"
+            allow-mcast SWITCH "false"
             awsvpc SWITCH "false"
             bridge-port-name TEXT "vethwe-bridge"
             bufsz NUMBER "8"
