@@ -42,6 +42,9 @@ public final class MeshHelp {
                             Tells this node's agent to connect to other nodes. One node of a network is enough, because
                             the agent learns about the rest from it. The agent retries until it is connected, but the
                             command does not wait for that. Check the result with `fastdp status connections`.""")
+                    .text("""
+                            In a network without a password, this also admits those nodes. Once one has connected, all
+                            members admit it, and remember that.""")
                     .argument("PEER[:PORT]", """
                             The host name or IP address of another node. The default port is the one that this agent
                             listens on, usually 6783.""")
