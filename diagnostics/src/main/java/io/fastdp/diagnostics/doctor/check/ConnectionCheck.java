@@ -193,15 +193,7 @@ final class ConnectionCheck implements Check {
         String node = "the node at " + connection.address();
         String named = lostName.map(name -> name + ": ").orElse("");
         if (connection.cause().isPresent()) {
-            return connection
-                    .cause()
-                    .filter(known -> !known.isHarmless())
-                    .map(relayed -> Finding.of(
-                            Severity.WARNING,
-                            node
-                                    + " is running, but its TCP port is blocked; other nodes relay its traffic, which is slower",
-                            "allow that port in the firewalls between the nodes, or forward it if that node is behind NAT",
-                            evidence(connection)));
+            return relayed(connection, node);
         }
         return switch (connection.failure().orElse(ConnectionFailure.OTHER)) {
             case SELF, DUPLICATE -> Optional.empty();
@@ -249,6 +241,18 @@ final class ConnectionCheck implements Check {
                         named + "no connection to " + node + ": " + connection.info(),
                         "run `fastdp doctor` there, too");
         };
+    }
+
+    private static Optional<Finding> relayed(ConnectionReport connection, String node) {
+        return connection
+                .cause()
+                .filter(known -> !known.isHarmless())
+                .map(relayed -> Finding.of(
+                        Severity.WARNING,
+                        node
+                                + " is running, but its TCP port is blocked; other nodes relay its traffic, which is slower",
+                        "allow that port in the firewalls between the nodes, or forward it if that node is behind NAT",
+                        evidence(connection)));
     }
 
     private static Optional<Finding> critical(ConnectionReport connection, String what, String toDo) {
