@@ -10,6 +10,7 @@ import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.neighbour.LocalEndpointWatch;
+import io.fastdp.controller.ports.PortGuard;
 import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.IOException;
@@ -37,7 +38,15 @@ record Activation(AgentContext agent, AgentCore core) {
                             host.attacher().bridgeAddresses(),
                             host.attached().lastPublished());
         }
-        startForwarding();
+        PortGuard ports = agent.parts.add(new PortGuard(
+                agent.config,
+                agent.self,
+                agent.kernel,
+                core.mesh(),
+                core.forwarding().members(),
+                agent.problems));
+        startForwarding(ports);
+        ports.start();
         for (Feature.Instance<?> each : agent.features.instances()) {
             each.start(core);
         }
@@ -46,7 +55,7 @@ record Activation(AgentContext agent, AgentCore core) {
         core.mesh().connectWhenKnown(targets).thenAccept(errors -> errors.forEach(this::reportInvalidTarget));
     }
 
-    private void startForwarding() throws IOException {
+    private void startForwarding(PortGuard ports) throws IOException {
         Forwarding forwarding = core.forwarding();
         BridgeState bridge = core.devices().bridge();
         agent.parts.add(LocalEndpointWatch.start(
@@ -65,10 +74,10 @@ record Activation(AgentContext agent, AgentCore core) {
             mtu.own().ifPresent(forwarding.gossip()::announceMtu);
         });
         LOG.info("Sniffing traffic on {}", bridge.sniffing());
-        agent.parts.add(UnderlayWatch.start(
-                agent.kernel,
-                core.devices().setup().plan(),
-                change -> core.mesh().networkChanged()));
+        agent.parts.add(UnderlayWatch.start(agent.kernel, core.devices().setup().plan(), change -> {
+            ports.onUnderlayChanged();
+            core.mesh().networkChanged();
+        }));
     }
 
     private void reportInvalidTarget(String line) {

@@ -17,20 +17,22 @@ import java.util.Optional;
 public final class VerifyTargets {
     private VerifyTargets() {}
 
-    /** Returns the API server's service, if there is one, and another node. */
+    /** Returns the API server's service, if there is one, and another node. Pods may not use the mesh's port, so
+     * the node's target is the next TCP port, on which nothing listens. */
     public static List<ExternalTarget> of(
             LaunchConfig config, Optional<InetSocketAddress> service, AgentStatus status) {
         if (config.role() == NetworkRole.SECONDARY) {
             return List.of(); // it leads nowhere else
         }
         List<ExternalTarget> targets = new ArrayList<>();
-        service.ifPresent(address -> targets.add(new ExternalTarget("service " + text(address), address)));
+        service.ifPresent(address -> targets.add(new ExternalTarget("service " + text(address), address, false)));
         status.router().connections().stream()
                 .filter(ConnectionReport::isEstablished)
                 .map(connection -> Mesh.hostOf(connection.address()))
-                .map(host -> new InetSocketAddress(host, config.mesh().port()))
+                .map(host -> new InetSocketAddress(host, config.mesh().port() + 1))
                 .findFirst()
-                .ifPresent(address -> targets.add(new ExternalTarget("node " + text(address), address)));
+                .ifPresent(
+                        address -> targets.add(new ExternalTarget("node " + address.getHostString(), address, true)));
         return targets;
     }
 

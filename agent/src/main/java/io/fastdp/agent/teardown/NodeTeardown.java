@@ -2,6 +2,7 @@ package io.fastdp.agent.teardown;
 
 import io.fastdp.agent.feature.Features;
 import io.fastdp.controller.bridge.NetworkTeardown;
+import io.fastdp.controller.ports.PortGuard;
 import io.fastdp.firewall.RulesRemoval;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.AgentTable.Scope;
@@ -21,6 +22,7 @@ public final class NodeTeardown {
     public static List<String> removeNetwork(NetlinkKernel kernel, String bridge, String datapath) throws IOException {
         List<String> removed = new ArrayList<>(NetworkTeardown.removeAll(kernel, bridge, datapath));
         removed.addAll(Features.removeAll(kernel));
+        removed.addAll(PortGuard.removeChains());
         removed.addAll(AgentTable.removeAll(kernel, Scope.DATA_PATH, Scope.ISOLATION));
         return removed;
     }
@@ -30,6 +32,7 @@ public final class NodeTeardown {
             throws IOException {
         List<String> removed = new ArrayList<>(NetworkTeardown.handBack(kernel, bridge, datapath));
         removed.addAll(Features.removeAll(kernel));
+        removed.addAll(PortGuard.removeChains());
         removed.addAll(AgentTable.removeAll(kernel, Scope.DATA_PATH));
         return removed;
     }

@@ -16,6 +16,7 @@ public enum AgentFile {
     OWNERS("owners", Lifetime.UNTIL_RESET),
     FIXED_ADDRESSES("fixed-addresses", Lifetime.UNTIL_RESET),
     RESERVATIONS("reservations", Lifetime.UNTIL_RESET),
+    HOST_ADDRESSES("host-addresses", Lifetime.UNTIL_RESET),
     NAMES("names", Lifetime.UNTIL_RESET),
     DNS_PORT_CONFLICTS("dns-port-conflicts", Lifetime.UNTIL_RESET),
     BOOT_ID("boot-id", Lifetime.UNTIL_RESET),

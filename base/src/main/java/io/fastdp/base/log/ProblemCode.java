@@ -45,6 +45,8 @@ public enum ProblemCode {
     ROUTED_SOURCE_REFUSED,
     /** The kernel refuses the source guard's table. */
     SOURCE_GUARD_UNAVAILABLE,
+    /** The rules that keep containers and local users from the members' ports are missing or out of date. */
+    PORTS_UNGUARDED,
     /** The allocator is broken, or cannot allocate yet. */
     IPAM_UNAVAILABLE,
     /** Addresses in use here are also in use at another peer. */

@@ -41,6 +41,7 @@ public final class VerifyRpcHandler implements Closeable {
 
     private static final Duration THROUGHPUT_DURATION = Duration.ofMillis(300);
     private static final int CONNECT_MILLIS = 2000;
+    private static final int PING_MILLIS = 1000;
     private static final int MAX_TARGETS = 1000;
     /** The agent's multicast settings are the same for every group. */
     private static final InetAddress ALL_HOSTS = InetAddresses.forString("224.0.0.1");
@@ -58,8 +59,9 @@ public final class VerifyRpcHandler implements Closeable {
      * An address outside the container network to which the endpoint tries to connect.
      *
      * @param name the name shown to the operator
+     * @param isHost whether any answer of the host suffices. Its firewall may allow none, not even to this node
      */
-    public record ExternalTarget(String name, InetSocketAddress address) {}
+    public record ExternalTarget(String name, InetSocketAddress address, boolean isHost) {}
 
     private static final class Run {
         private final String id;
@@ -263,26 +265,39 @@ public final class VerifyRpcHandler implements Closeable {
                         && endpoint.ipv6Address().isEmpty()) {
                     continue;
                 }
-                attempts.add(new VerifyRpc.Attempt(
-                        target.name(), connect(endpoint, target).orElse("")));
+                Optional<String> failure = endpoint.namespace().call(() -> reach(target));
+                if (failure.isEmpty() || !target.isHost() || reach(target).isEmpty()) {
+                    attempts.add(new VerifyRpc.Attempt(target.name(), failure.orElse("")));
+                }
             }
         }
         return new VerifyRpc.Outside(attempts);
     }
 
-    /** Returns why the target is unreachable; a refused connection proves that it is reachable. */
-    private static Optional<String> connect(ProbeEndpoint endpoint, ExternalTarget target) throws IOException {
-        return endpoint.namespace().call(() -> {
-            try (Socket socket = new Socket()) {
-                socket.connect(target.address(), CONNECT_MILLIS);
-                return Optional.empty();
-            } catch (SocketTimeoutException e) {
-                return Optional.of("no answer");
-            } catch (IOException e) {
-                String why = String.valueOf(e.getMessage());
-                return why.contains("refused") ? Optional.empty() : Optional.of(why);
-            }
-        });
+    /** Returns why the target is unreachable from the calling thread's network namespace. */
+    private static Optional<String> reach(ExternalTarget target) {
+        Optional<String> failure = connect(target.address());
+        try {
+            boolean answersPing = failure.isPresent()
+                    && target.isHost()
+                    && target.address().getAddress().isReachable(PING_MILLIS);
+            return answersPing ? Optional.empty() : failure;
+        } catch (IOException e) {
+            return failure;
+        }
+    }
+
+    /** A refused connection proves that the address is reachable. */
+    private static Optional<String> connect(InetSocketAddress address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address, CONNECT_MILLIS);
+            return Optional.empty();
+        } catch (SocketTimeoutException e) {
+            return Optional.of("no answer");
+        } catch (IOException e) {
+            String why = String.valueOf(e.getMessage());
+            return why.contains("refused") ? Optional.empty() : Optional.of(why);
+        }
     }
 
     /** Ends the current run, if there is one. */

@@ -28,6 +28,7 @@ public enum AgentTable {
     SECONDARY("fastdp-secondary", Scope.ISOLATION, Protection.AUDIT, INET, BRIDGE),
     SUBNETS("fastdp-subnets", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
     ROUTED("fastdp-routed", Scope.DATA_PATH, Protection.AUDIT, IP, IP6),
+    PORTS("fastdp-ports", Scope.DATA_PATH, Protection.PERSISTENT_OWNER_OR_AUDIT, IP, IP6),
     HOST_ONLY("fastdp-host-only", Scope.DATA_PATH, Protection.AUDIT, INET),
     ROUTED_RANGE("fastdp-fixed", Scope.DATA_PATH, Protection.AUDIT, IP),
     JOINED("fastdp-joined", Scope.DATA_PATH, Protection.AUDIT, INET),

@@ -77,11 +77,15 @@ public enum HookPriority {
     ROUTED(AgentTable.ROUTED, Layer.IP, -8, FORWARD),
     POLICY_INGRESS(AgentTable.POLICY, Layer.IP, -5, FORWARD, OUTPUT),
     HOST_FILTER(AgentTable.HOST_RULES, Layer.IP, 0, INPUT, FORWARD),
+    /** After DNAT, and before source NAT. The forward hook serves only kernels before Linux 5.5. */
+    PORTS_OUT(AgentTable.PORTS, Layer.IP, 90, FORWARD, POSTROUTING),
     /** Before masquerading. */
     ROUTED_RANGE_NAT(AgentTable.ROUTED_RANGE, Layer.IP, NftChain.SOURCE_NAT - 1, POSTROUTING),
     HOST_NAT(AgentTable.HOST_RULES, Layer.IP, NftChain.SOURCE_NAT, POSTROUTING),
     /** After IPVS, so that the addresses of Services do not count as the node's. */
     POLICY_TO_NODE(AgentTable.POLICY, Layer.IP, 110, INPUT),
+    /** After IPVS, so that a Service may have the number of a guarded port. */
+    PORTS_IN(AgentTable.PORTS, Layer.IP, 120, INPUT),
     /** After the filters and IPVS. */
     FLOWS_TO_NODE(AgentTable.FLOWS, Layer.IP, 190, INPUT),
     /** After the host's filter and source NAT, so that the chain sees what the VXLAN socket would get. */

@@ -154,11 +154,13 @@ final class Nft {
     static final int NFT_META_IIFNAME = 6;
     static final int NFT_META_OIFNAME = 7;
     static final int NFT_META_IIFTYPE = 8;
+    static final int NFT_META_SKUID = 10;
     static final int NFT_META_NFTRACE = 12;
     static final int NFT_META_NFPROTO = 15;
     static final int NFT_META_L4PROTO = 16;
     static final int NFT_META_PKTTYPE = 19;
     static final int NFT_META_SECPATH = 25;
+    static final int NFT_META_IIFKIND = 26;
     static final int NFT_RT_XFRM = 4;
     static final int NFT_PAYLOAD_LL_HEADER = 0;
     static final int NFT_PAYLOAD_NETWORK_HEADER = 1;

@@ -72,6 +72,12 @@ public final class PacketField {
     public static final PacketField INCOMING_NAME = meta(Nft.NFT_META_IIFNAME, 16);
     public static final PacketField OUTGOING_NAME = meta(Nft.NFT_META_OIFNAME, 16);
 
+    /** The kind of the incoming device, such as {@code bridge}, in the form of a device's name. It needs Linux 5.1. */
+    public static final PacketField INCOMING_KIND = meta(Nft.NFT_META_IIFKIND, 16);
+
+    /** Four octets in host order: the user who opened the packet's socket, if that is in this network namespace. */
+    public static final PacketField SOCKET_USER = meta(Nft.NFT_META_SKUID, 4);
+
     /** Bits in four octets: 1 = invalid, 2 = established, 4 = related, 8 = new, 64 = not tracked. */
     public static final PacketField CONNECTION_STATE = connection(Nft.NFT_CT_STATE, 4);
     /** Bits in four octets, {@code enum ip_conntrack_status}: 16 = its source is translated, 32 = its destination. */

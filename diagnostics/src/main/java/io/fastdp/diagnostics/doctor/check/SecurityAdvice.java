@@ -27,11 +27,6 @@ final class SecurityAdvice {
                     "containers of different subnets can hear each other",
                     "unless you depend on that, start the agents with --isolate-subnets (ISOLATE_SUBNETS=1)"));
         }
-        if (report.isolation().isPresent() && report.lacksPassword()) {
-            notes.add(Finding.note(
-                    "without a password, a container can get into another network through the nodes' tunnel ports",
-                    "give all nodes a password"));
-        }
         report.isolation()
                 .map(IsolationReport::containersToRecreate)
                 .filter(all -> !all.isEmpty())

@@ -88,6 +88,7 @@ class AgentTablesIT {
                     EBPF_ON_BRIDGE,
                     FLOWS,
                     SUBNETS,
+                    PORTS,
                     HOST_ONLY,
                     ROUTED_RANGE,
                     HOST_RULES -> Setup.PRIMARY;

@@ -91,10 +91,14 @@ class ControlPortIT {
                 () -> ruleset(node).contains(text) == present);
     }
 
-    /** The tables that packets from the network card pass. The source guard's see only frames from containers. */
+    /**
+     * The tables that packets from the network card pass, except those of the members' ports. The source guard's see
+     * only frames from containers.
+     */
     private static String ruleset(Node node) {
         return node.run("nft", "list ruleset ip; list ruleset ip6; list ruleset inet")
                 .orFail()
-                .output();
+                .output()
+                .replaceAll("(?ms)^table \\w+ fastdp-ports .*?^}", "");
     }
 }
