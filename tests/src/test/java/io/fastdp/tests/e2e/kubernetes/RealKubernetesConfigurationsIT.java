@@ -79,7 +79,7 @@ class RealKubernetesConfigurationsIT {
 
     private void assertThatTheDoctorNamesAStranger() {
         Node node = lab.node(3);
-        Agent stranger = node.launch(List.of(lab.node(1)), "--password=");
+        Agent stranger = node.launch(List.of(lab.node(1)), "--password=", "--ipalloc-range=10.244.0.0/16");
         String command = "`fastdp connect " + node.address() + "`";
         Await.until(
                 "the refusal",
