@@ -33,7 +33,8 @@ public enum LaunchFlag {
             that would otherwise be unreachable."""),
     ADMIT(Group.CONNECTIONS, Kind.TEXT, "CIDR,...", "", """
             Networks or addresses from which any host may join without a password. Otherwise, an agent without a
-            password admits only known members, the peers that you name, and the Nodes of Kubernetes."""),
+            password admits only known members, the peers that you name, and the Nodes of Kubernetes. Even with a
+            password, a new node on a guest of this host, or one that this host routes for, needs this flag here."""),
     NO_DISCOVERY(Group.CONNECTIONS, "Do not connect to nodes that this agent only learns about from other nodes."),
     NAT_TRAVERSAL(Group.CONNECTIONS, """
             Connect through WireGuard to nodes that would be relayed, or reached over sleeve because ESP does not pass.

@@ -2,14 +2,17 @@ package io.fastdp.tests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +24,7 @@ class DocumentsTest {
     private static final Path ROOT = Path.of("..");
     private static final Path DECISIONS = ROOT.resolve("docs/adr");
     private static final Pattern SCRIPT = Pattern.compile("scripts/[a-z0-9][a-z0-9/-]*[a-z0-9](?:\\.[a-z0-9]+)?");
+    private static final Pattern TEST_CLASS = Pattern.compile("`(\\w+(?:IT|Test))`");
     private static final Pattern TITLE = Pattern.compile("# (\\d+)\\. (.+)");
 
     /** As in "ADR 7, 20", where a comment may break the line after the first word, or in the path docs/adr/0007. */
@@ -61,6 +65,25 @@ class DocumentsTest {
         }
 
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void eachRowOfTheSecurityModelNamesTestsThatExist() throws IOException {
+        Set<String> classes = checker.files(".java").stream()
+                .map(MoreFiles::getNameWithoutExtension)
+                .collect(Collectors.toSet());
+
+        List<String> rows = Files.readAllLines(ROOT.resolve("docs/operate/security.md")).stream()
+                .dropWhile(line -> !line.startsWith("|---"))
+                .skip(1)
+                .takeWhile(line -> line.startsWith("|"))
+                .toList();
+
+        assertThat(rows)
+                .isNotEmpty()
+                .allSatisfy(row -> assertThat(TEST_CLASS.matcher(row).results().map(each -> each.group(1)))
+                        .isNotEmpty()
+                        .isSubsetOf(classes));
     }
 
     @Test
