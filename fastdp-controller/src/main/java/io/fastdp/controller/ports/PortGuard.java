@@ -150,7 +150,9 @@ public final class PortGuard implements Closeable {
                     firstRound.countDown();
                 },
                 () -> AUDIT_INTERVAL);
-        Uninterruptibles.awaitUninterruptibly(firstRound, START_TIMEOUT);
+        if (!Uninterruptibles.awaitUninterruptibly(firstRound, START_TIMEOUT)) {
+            LOG.warn("The rules that guard the members' ports are delayed; the agent starts meanwhile");
+        }
     }
 
     private boolean mayUseIptables() {
@@ -202,9 +204,8 @@ public final class PortGuard implements Closeable {
         List<Link> links = route.links().list();
         List<InterfaceAddress> addresses = route.addresses().list();
         String bridge = config.datapath().bridge();
-        // A host answers for all its addresses on every device, so those of Docker's bridges count too. The addresses
-        // of
-        // the agent's bridge are guarded here instead, because they can pass to containers.
+        // A host answers for all its addresses on every device, so those of Docker's bridges count too.
+        // The addresses of the agent's bridge are guarded here instead, because they can pass to containers.
         Set<InetAddress> announced = addressesOf(
                         addresses, links, name -> !name.equals(bridge) && !name.equals(IPVS_DEVICE))
                 .collect(ImmutableSet.toImmutableSet());
