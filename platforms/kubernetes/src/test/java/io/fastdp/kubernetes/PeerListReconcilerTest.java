@@ -530,7 +530,7 @@ class PeerListReconcilerTest {
         until(() -> timing.now().compareTo(end) > 0);
     }
 
-    private static void until(BooleanSupplier isTrue) {
+    static void until(BooleanSupplier isTrue) {
         long end = System.nanoTime() + 30_000_000_000L;
         while (!isTrue.getAsBoolean()) {
             assertThat(System.nanoTime()).as("in time").isLessThan(end);
