@@ -62,7 +62,7 @@ class LearntAddressesTest {
         Map<String, Boolean> all = new HashMap<>();
         known.values().stream()
                 .filter(peer -> !peer.name().equals(SELF))
-                .flatMap(peer -> peer.connections().stream())
+                .flatMap(peer -> peer.connectionsTo(other -> !other.equals(peer.name())).stream())
                 .filter(each -> !each.remote().equals(SELF) && !connected.contains(each.remote()))
                 .forEach(each -> all.merge(
                         each.outbound() ? each.address() : each.address().replaceFirst(":.*", ":" + PORT),
