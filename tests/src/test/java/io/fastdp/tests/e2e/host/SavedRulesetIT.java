@@ -2,6 +2,8 @@ package io.fastdp.tests.e2e.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Node;
@@ -46,6 +48,16 @@ class SavedRulesetIT {
                     .contains("tcp dport 5432 drop")
                     .doesNotContain("fastdp-flows");
             assertThat(SavedRuleset.hasChainOnLoopback(node)).isFalse();
+            assertReloadIsRepaired(node, agent);
         }
+    }
+
+    /** The loaded chains have the names of the agent's own, but older kernels get them on another device. */
+    private static void assertReloadIsRepaired(Node node, Agent agent) {
+        String table = "table netdev fastdp-probes";
+        node.run("sh", "-ec", "saved=$(nft list $0); printf 'delete %s\\n%s\\n' \"$0\" \"$saved\" | nft -f -", table)
+                .orFail();
+        Await.until("chains on the ports", Lab.COMMAND_LIMIT, agent::log, () -> !SavedRuleset.hasChainOnLoopback(node));
+        assertThat(node.run("nft", "list " + table).orFail().output()).contains("device \"vethwepl");
     }
 }
