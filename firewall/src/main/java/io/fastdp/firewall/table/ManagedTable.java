@@ -293,6 +293,9 @@ public final class ManagedTable implements Closeable {
         if (name.family() == NftFamily.IP || name.family() == NftFamily.IP6) {
             return true; // The kernel lists the chains of a whole family, and kube-proxy has thousands in these two.
         }
+        if (!SavedDeviceChains.restored(nft(), name).isEmpty()) {
+            return false; // The fingerprints miss this if the chain was written after the last audit.
+        }
         return nft().chains(name).stream().allMatch(found -> {
             Chain chain = expected.chains.get(found.name());
             return chain != null && chain.matches(found);
