@@ -2,10 +2,10 @@ package io.fastdp.tests.e2e.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.Lab;
-import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
+import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.SavedRuleset;
 import io.fastdp.tests.lab.SharedPair;
