@@ -2,6 +2,12 @@ package io.fastdp.tests.e2e.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import io.fastdp.tests.lab.traffic.ContinuousPing;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.Releases;
 import com.google.common.net.InetAddresses;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
@@ -84,6 +90,29 @@ class MulticastPolicyIT {
         awaitArrivals(job, farDb, ALL);
     }
 
+    @Test
+    @Thorough
+    @Needs(Need.LATEST_RELEASE)
+    void rollbackAndUpgradeLoseNoPingOfAnIsolatedPod() throws IOException {
+        start("fastdp");
+        List<ContinuousPing> pings = new ArrayList<>();
+        for (TestPod each : List.of(nearDb, job)) {
+            farFree.awaitPing(each, this::logs);
+            pings.add(ContinuousPing.start(farFree, each));
+        }
+
+        first.agent().stop();
+        first.launch(Releases.program(Need.LATEST_RELEASE), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+        first.awaitEnforced();
+        assertThat(arrivals(free, nearDb)).contains(GROUP);
+        first.agent().stop();
+        first.launch("IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+        first.awaitEnforced();
+
+        assertThat(arrivals(free, nearDb)).isEmpty();
+        pings.forEach(ping -> ping.endWithoutLoss(this::logs));
+    }
+
     private void start(String overlay) throws IOException {
         first.allow("db", "free");
         first.isolate("job", "'policyTypes':['Egress']");
@@ -128,6 +157,9 @@ class MulticastPolicyIT {
             assertThat(fastdp("trace", job.address(), GROUP)).contains("is lost: network policy blocks");
             assertThat(fastdp("trace", free.address(), GROUP)).contains("a network policy blocks it");
         }
+        RunningCommand stream = job.start("stream", "bash", "-c", "while sleep 0.1; do echo >/dev/udp/" + GROUP + "/5000; done");
+        assertThat(fastdp("drops", job.address(), "--time=2s")).contains("shop/job-0 to " + GROUP, "a network policy blocks packets");
+        stream.close();
         for (String group : List.of(GROUP, "ff02::1")) {
             String line = "shop/job-0 to " + group + ", egress isolated by shop/job, " + remedy;
             Await.until(line, Lab.COMMAND_LIMIT, this::logs, () -> logs().contains(line));
