@@ -295,9 +295,7 @@ public final class KubeLaunchCommand {
             throw FlagException.fatal(
                     "a secondary network cannot use WEAVE_EXPOSE_IP, because the host has no address in it");
         }
-        if (isSecondary
-                && config.mesh().password().isEmpty()
-                && environment.containsKey(LaunchVariable.WEAVE_PASSWORD.name())) {
+        if (isSecondary && "".equals(environment.get(LaunchVariable.WEAVE_PASSWORD.name()))) {
             throw FlagException.fatal("WEAVE_PASSWORD is empty, so the secondary network would not be encrypted: store"
                     + " a password under the key \"password\" of its Secret, or remove the variable to do without one");
         }

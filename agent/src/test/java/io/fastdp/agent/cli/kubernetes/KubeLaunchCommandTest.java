@@ -574,6 +574,14 @@ class KubeLaunchCommandTest {
     }
 
     @Test
+    void secondaryNetworkTakesThePasswordOfItsSecret() throws IOException {
+        environment.put("SECONDARY_NETWORK", "1");
+        environment.put("WEAVE_PASSWORD", "Zq3vN8xK1mB7tR5yW2cH9dLp");
+
+        assertThat(launch().mesh().password()).isPresent();
+    }
+
+    @Test
     void secondaryNetworkRefusesAClusterWhosePrimaryIsFastdp() throws IOException {
         environment.put("SECONDARY_NETWORK", "1");
         hasPrimaryAgents = true;
