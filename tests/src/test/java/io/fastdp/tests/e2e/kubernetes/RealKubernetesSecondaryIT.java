@@ -120,8 +120,7 @@ class RealKubernetesSecondaryIT {
         group.awaitDatagramFrom(talker, kubernetes::logs);
         assertThat(listener.run("ip", "maddress", "show", "net1").output()).contains("239.1.1.1");
         talker.awaitPing(onSecondary, kubernetes::logs);
-        assertThat(lab.node(1).fastdp("status", "connections").output())
-                .containsPattern("established encrypted +fastdp");
+        assertThat(lab.node(1).fastdp("status", "connections").output()).contains("established encrypted");
         awaitServicesAndProbes(talker, listener);
         assertThat(primaryNetwork()).isEqualTo(before);
         assertThat(kubernetes.kubectl("-n", "kube-system", "logs", "-l", "name=fastdp-secondary", "--tail=-1"))

@@ -2,20 +2,19 @@ package io.fastdp.tests.e2e.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import io.fastdp.tests.lab.traffic.ContinuousPing;
-import io.fastdp.tests.lab.run.Needs;
-import io.fastdp.tests.lab.run.Need;
-import io.fastdp.tests.lab.RunningCommand;
-import io.fastdp.tests.lab.Releases;
 import com.google.common.net.InetAddresses;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Releases;
+import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet6Address;
@@ -27,6 +26,7 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -157,8 +157,10 @@ class MulticastPolicyIT {
             assertThat(fastdp("trace", job.address(), GROUP)).contains("is lost: network policy blocks");
             assertThat(fastdp("trace", free.address(), GROUP)).contains("a network policy blocks it");
         }
-        RunningCommand stream = job.start("stream", "bash", "-c", "while sleep 0.1; do echo >/dev/udp/" + GROUP + "/5000; done");
-        assertThat(fastdp("drops", job.address(), "--time=2s")).contains("shop/job-0 to " + GROUP, "a network policy blocks packets");
+        RunningCommand stream =
+                job.start("stream", "bash", "-c", "while sleep 0.1; do echo >/dev/udp/" + GROUP + "/5000; done");
+        assertThat(fastdp("drops", job.address(), "--time=2s"))
+                .contains("shop/job-0 to " + GROUP, "a network policy blocks packets");
         stream.close();
         for (String group : List.of(GROUP, "ff02::1")) {
             String line = "shop/job-0 to " + group + ", egress isolated by shop/job, " + remedy;
