@@ -57,6 +57,13 @@ public final class Stranger implements AutoCloseable {
         });
     }
 
+    /** Routes a container's address through its host, and returns whether the container answers a ping. */
+    public boolean reaches(Container container) {
+        String gateway = container.host().node().address();
+        node.run("ip", "route", "replace", container.address(), "via", gateway).orFail();
+        return node.run("ping", "-n", "-c1", "-W0.3", container.address()).succeeded();
+    }
+
     /** Records the hosts that have greeted the stranger since the last call. */
     public void check(Violations found) {
         for (String host : List.copyOf(greeters)) {

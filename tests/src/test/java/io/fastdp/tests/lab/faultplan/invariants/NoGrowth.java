@@ -39,7 +39,8 @@ public record NoGrowth(Host host, Map<String, Integer> before) implements Invari
         Map<String, Integer> sizes = new TreeMap<>(Map.of("threads", usage.threads(), "open files", usage.files()));
         KernelTables.of(host).forEach((name, lines) -> {
             if (KernelTables.isNftables(name)) {
-                sizes.merge("nftables tables", 1, Integer::sum);
+                // A host has this table unless the test has run 'expose' there since its last reset.
+                sizes.merge("nftables tables", name.endsWith("fastdp-routed") ? 0 : 1, Integer::sum);
             } else {
                 // The one device for relaying is created on its first use, and stays. The number of shared ports
                 // depends

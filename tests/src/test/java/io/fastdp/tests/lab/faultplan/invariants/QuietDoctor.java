@@ -33,6 +33,8 @@ record QuietDoctor(FaultCluster cluster) implements Invariant {
         List<String> phrases = new ArrayList<>(List.of("has not offered a route"));
         // An agent remembers repeated short faults for longer than a check waits.
         phrases.add("of its packets in the last minutes");
+        phrases.add(
+                "routed into the container network from " + cluster.stranger().address());
         if (cluster.hosts().stream().anyMatch(Host::hasOnlySleeve)) {
             phrases.add("sleeve");
         }
@@ -41,6 +43,7 @@ record QuietDoctor(FaultCluster cluster) implements Invariant {
         }
         if (!cluster.kernel().nftables()) {
             phrases.add("the source guard is not in force");
+            phrases.add("the kernel refuses the table fastdp-routed");
         }
         return phrases;
     }
