@@ -17,8 +17,10 @@ import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.controller.startup.DeviceSetupContext;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.ipam.journal.AllocationStore;
+import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -91,8 +93,17 @@ record DeviceStage(
      * Tables without the devices usually come from a saved ruleset (ADR 83). They must go before new devices and containers
      * get the indexes and addresses that they name.
      */
-    private void removeStaleTables() throws IOException {
-        List<String> removed = AgentTable.removeAll(agent.kernel, AgentTable.Scope.values());
+    private void removeStaleTables() {
+        List<String> removed = new ArrayList<>();
+        for (AgentTable table : AgentTable.values()) {
+            try {
+                removed.addAll(table.remove(agent.kernel));
+            } catch (NetlinkException e) {
+                LOG.warn(
+                        "Unable to remove an nftables table that has outlasted the agent's devices: {}",
+                        e.getMessage());
+            }
+        }
         if (!removed.isEmpty()) {
             LOG.info("Removed nftables tables that have outlasted the agent's devices: {}", String.join(", ", removed));
         }
