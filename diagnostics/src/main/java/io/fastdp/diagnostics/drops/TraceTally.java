@@ -135,6 +135,7 @@ final class TraceTally {
             case REFLECTED, PROBES, STANDBY, SPLIT_HORIZON, MULTICAST, EBPF, EBPF_ON_BRIDGE -> Optional.empty();
             case SOURCES, GATEWAY -> Optional.of(LossCause.FORGED_SOURCE);
             case ROUTED -> Optional.of(LossCause.ROUTED_SOURCE);
+            case PORTS -> flow.isFlooded() ? Optional.empty() : Optional.of(LossCause.RESERVED_PORT);
             case POLICY ->
                 (flow.isFlooded() && flow.port() == 0 && flow.protocol() != EtherTypes.ARP)
                                 || event.chain().equals(PolicyDropChains.OTHER_DESTINATION)

@@ -28,6 +28,9 @@ public enum LossCause {
     ROUTED_SOURCE(
             "PLACE refuses connections that an outside host routes into the container network",
             "if the source may connect, add it to --admit-routed (ADMIT_ROUTED); otherwise publish a port for it"),
+    RESERVED_PORT(
+            "PLACE lets only root on a node use the ports of the network's members",
+            "if the sender is a node, add it to --admit; see docs/install/ports.md#who-may-use-the-ports"),
     LISTEN_QUEUE_FULL(
             "PLACE does not accept connections fast enough: the listen queue of DETAIL is full",
             "check whether the server hangs or lacks CPU time; for bursts, raise its backlog and net.core.somaxconn"),

@@ -83,6 +83,9 @@ class FaultInvariantsIT {
             run.checker().limitTo(Duration.ZERO);
             Lab.shell("rm " + run.cluster().host(1).passwords().file()).orFail();
             expect(run, () -> run.checker().await(new ValidInvitation(run.cluster())), Kind.INVITATION);
+            run.perform("stop 1 term");
+            run.cluster().host(1).shell("nft delete table ip fastdp-ports").orFail();
+            expect(run, () -> run.perform("sleep 0"), Kind.OPEN_PORT);
         }
         assertThat(provoked).containsExactlyInAnyOrder(Kind.values());
     }

@@ -95,6 +95,7 @@ final class HostSteps {
     void reset(Host host) {
         require(host.agent().answers(), "an agent that answers");
         loseState(host);
+        cluster.probes().stop(host);
         CommandResult result = host.node().program("reset", host.dbPrefixFlag());
         if (result.succeeded()) {
             afterReset(host);
@@ -105,6 +106,7 @@ final class HostSteps {
 
     void forceReset(Host host) {
         cluster.traffic().allowLoss(host);
+        cluster.probes().stop(host);
         host.node().program("reset", "--force", host.dbPrefixFlag()).orFail();
         afterReset(host);
     }

@@ -54,6 +54,7 @@ record NetworkSteps(FaultCluster cluster) {
         require(cluster.kernel().nftables(), "nftables");
         cluster.traffic().beforeFlush();
         cluster.wire().onUnguarded(host);
+        cluster.probes().stop(host);
         host.undoChange(change -> !change.isCoveredByPolicies());
         interfere(host, "nft flush ruleset").orFail();
     }

@@ -71,6 +71,7 @@ public final class PlanRun implements AutoCloseable {
         }
         cluster.wire().check(cluster.violations());
         cluster.stranger().check(cluster.violations());
+        cluster.probes().check(cluster.violations());
         guests.checkTarget();
     }
 

@@ -85,6 +85,7 @@ final class RecoverySteps {
         run.checker().checkAll();
         if (cluster.kernel().nftables()) {
             cluster.hosts().forEach(cluster.wire()::onGuarded);
+            cluster.hosts().stream().filter(Host::isCurrent).forEach(cluster.probes()::start);
         }
         healedAt = System.nanoTime();
         if (sizesAtFirstCheck.isEmpty()) {

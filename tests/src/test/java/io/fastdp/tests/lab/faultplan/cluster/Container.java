@@ -88,6 +88,7 @@ public final class Container {
     }
 
     void destroy() {
+        host.cluster().probes().stop(this);
         try {
             for (DatagramChannel channel : memberships.values()) {
                 channel.close();

@@ -62,6 +62,7 @@ public final class Containers {
                             container + " and " + other);
         }
         cluster.traffic().watch(container);
+        cluster.probes().add(container);
         running.put(container.slot(), container);
         return true;
     }

@@ -45,6 +45,7 @@ public final class FaultCluster implements AutoCloseable {
     private final List<Host> hosts = new ArrayList<>();
     private final Containers containers = new Containers(this);
     private final BackgroundTraffic traffic = new BackgroundTraffic(this);
+    private final PortProbes probes = new PortProbes();
     private final Journal journal;
     private final Stranger stranger;
 
@@ -118,6 +119,10 @@ public final class FaultCluster implements AutoCloseable {
         return wire;
     }
 
+    public PortProbes probes() {
+        return probes;
+    }
+
     public Containers containers() {
         return containers;
     }
@@ -139,6 +144,7 @@ public final class FaultCluster implements AutoCloseable {
         try (lab) {
             stranger.close();
             traffic.close();
+            probes.close();
             wire.close();
             containers.all().forEach(Container::destroy);
             underlay.close();

@@ -45,6 +45,10 @@ public final class Host {
         return node;
     }
 
+    FaultCluster cluster() {
+        return cluster;
+    }
+
     public boolean isolates(String slot) {
         return has(Feature.ISOLATE_SUBNETS) && slot.compareTo("d") >= 0;
     }
@@ -95,6 +99,7 @@ public final class Host {
     public void powerOff() {
         if (on) {
             cluster.traffic().allowLoss(this);
+            cluster.probes().stop(this);
             Lab.ip("link set %s nomaster", node.underlayPort());
             agent.kill();
             cluster.containers().on(this).forEach(cluster.containers()::kill);
@@ -111,6 +116,7 @@ public final class Host {
     public void change(HostChange next) {
         undoChange(any -> true);
         cluster.traffic().allowLoss(this);
+        cluster.probes().stop(this); // A NAT rule may lead the probes to another host.
         next.make(node);
         change = Optional.of(next);
         hasSecondAddress = true;
@@ -123,6 +129,10 @@ public final class Host {
             change.get().undo(node);
             change = Optional.empty();
         }
+    }
+
+    boolean isChanged() {
+        return change.isPresent();
     }
 
     public boolean hasSecondAddress() {

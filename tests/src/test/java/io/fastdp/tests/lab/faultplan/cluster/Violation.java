@@ -15,6 +15,7 @@ public record Violation(Kind kind, String detail) {
         ISOLATION,
         CLEARTEXT,
         STRANGER,
+        OPEN_PORT,
         NAME,
         GUEST,
         FLOW_HISTORY,

@@ -10,7 +10,8 @@ record QuietDrops(FaultCluster cluster) implements Invariant {
     @Override
     public void check(Violations found) {
         cluster.containers().all().stream().findFirst().ifPresent(container -> {
-            CommandResult outcome = container.host().node().fastdp("drops", container.address(), "--time=1s");
+            CommandResult outcome = cluster.probes()
+                    .pausedFor(() -> container.host().node().fastdp("drops", container.address(), "--time=1s"));
             found.expect(outcome.output().startsWith("No "), Violation.Kind.DOCTOR, outcome.toString());
         });
     }
