@@ -32,6 +32,10 @@ final class RoutedRules {
     private static final Duration REFUSED_TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_REFUSED = 64;
 
+    // The bits of NF_CT_STATE_BIT in linux/netfilter/nf_conntrack_common.h.
+    private static final FieldValue ESTABLISHED_OR_RELATED = FieldValue.u32(2 | 4);
+    private static final FieldValue NEW = FieldValue.u32(8);
+
     private RoutedRules() {}
 
     /** The sources that were refused in the last minute. */
@@ -44,7 +48,9 @@ final class RoutedRules {
         NftSet refused = refused(access.version());
         PacketField source = PacketField.source(access.version());
         List<NftRule> rules = new ArrayList<>();
-        rules.add(NftRule.builder().established(true).accept());
+        rules.add(NftRule.builder()
+                .hasAnyBit(PacketField.CONNECTION_STATE, ESTABLISHED_OR_RELATED)
+                .accept());
         rules.add(NftRule.builder()
                 .hasAnyBit(PacketField.CONNECTION_STATUS, FieldValue.u32(TrackedConnection.DESTINATION_NAT))
                 .accept());
@@ -54,7 +60,10 @@ final class RoutedRules {
         access.destinations()
                 .forEach(each -> rules.add(NftRule.builder().destinationIn(each).accept()));
         // A full set ends its rule, so the drop has a rule of its own.
-        rules.add(NftRule.builder().isNew(true).renew(refused.name(), source).goOn());
+        rules.add(NftRule.builder()
+                .hasAnyBit(PacketField.CONNECTION_STATE, NEW)
+                .renew(refused.name(), source)
+                .goOn());
         rules.add(NftRule.builder().count().drop());
         // With br_netfilter, all packets between containers pass this rule. They end at its first comparison.
         NftRule inbound =

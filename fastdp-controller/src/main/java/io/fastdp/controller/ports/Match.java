@@ -9,6 +9,7 @@ import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
@@ -38,7 +39,7 @@ record Match(Consumer<NftRule.Builder> nftables, List<String> iptables) {
             of(rule -> rule.isNot(PacketField.SOCKET_USER, u32(0)), "-m owner --uid-owner 1-4294967294");
 
     static final Match HAS_INCOMING_DEVICE =
-            new Match(rule -> rule.isNot(PacketField.INCOMING_INDEX, u32(0)), List.of());
+            new Match(rule -> rule.isNot(PacketField.INCOMING_LINK, FieldValue.link(LinkIndex.NONE)), List.of());
 
     static final Match NOT_LOOPBACK = of(rule -> rule.incomingIsNot("lo"), "! -i lo");
 

@@ -33,8 +33,10 @@ public final class SavedDeviceChains {
     public static SavedDeviceChains probe(NftNetlink nft) throws NetlinkException {
         TableChanges trial = new TableChanges(new TableName(NftFamily.NETDEV, "fastdp-trial"));
         try {
-            nft.commit(
-                    List.of(trial.addTable(), trial.addIngressChain("trial", "fastdp-missing"), trial.deleteTable()));
+            nft.commit(List.of(
+                    trial.addTable(),
+                    HookPriority.SOURCES_ON_PORT.addDeviceChain(trial, "trial", "fastdp-missing"),
+                    trial.deleteTable()));
             return new SavedDeviceChains(false);
         } catch (RefusedChangeException e) {
             return new SavedDeviceChains(true);
