@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * <p>A veth, netkit or tap device is internal, unless the default route or the route to a member uses it, or its name is
  * that of an uplink. A bridge is internal unless the default route uses it, or one of its ports is an uplink.
  *
+ * @param uplinks begins with those that lead to members
  * @param internal leaves out the agent's devices whose names begin with {@link DeviceNames#PORT_PREFIX}
  * @param guests the members and admitted networks behind internal devices
  */
@@ -74,7 +75,7 @@ record HostDevices(List<String> uplinks, List<Device> internal, List<Guest> gues
                 continue;
             }
             if (!isOwn && outward.contains(link.index())) {
-                uplinks.add(name);
+                uplinks.add(members.containsKey(link.index()) ? 0 : uplinks.size(), name);
                 continue;
             }
             internal.add(new Device(name, link.details().kind().orElse("")));

@@ -87,9 +87,14 @@ record Match(Consumer<NftRule.Builder> nftables, List<String> iptables) {
         return of(rule -> rule.is(PacketField.PROTOCOL, u8(protocol.number)), "-p " + protocol);
     }
 
-    /** It must follow {@link #protocol}. */
-    static Match ports(int first, int last) {
-        return of(rule -> between(rule, PacketField.DESTINATION_PORT, first, last), "--dport " + first + ":" + last);
+    /** The port is compared first, because nftables does that without a function call. */
+    static Match port(Protocol protocol, int port) {
+        return of(port(port).nftables().andThen(protocol(protocol).nftables()), "-p " + protocol + " --dport " + port);
+    }
+
+    /** The destination port of any protocol. */
+    static Match port(int port) {
+        return new Match(rule -> rule.is(PacketField.DESTINATION_PORT, be16(port)), List.of());
     }
 
     /** The connection was opened to this port, before any DNAT. It must follow {@link #protocol}. */
@@ -97,14 +102,6 @@ record Match(Consumer<NftRule.Builder> nftables, List<String> iptables) {
         return of(
                 rule -> rule.is(PacketField.ORIGINAL_DESTINATION_PORT, be16(port)),
                 "-m conntrack --ctorigdstport " + port);
-    }
-
-    private static void between(NftRule.Builder rule, PacketField field, int first, int last) {
-        if (first == last) {
-            rule.is(field, be16(first));
-        } else {
-            rule.isBetween(field, be16(first), be16(last));
-        }
     }
 
     /** Conntrack knows the packet, and it is no reply. */
@@ -136,6 +133,10 @@ record Match(Consumer<NftRule.Builder> nftables, List<String> iptables) {
 
     static Match to(IpPrefix network) {
         return of(rule -> rule.destinationIn(network), "-d " + network);
+    }
+
+    static Match notTo(IpPrefix network) {
+        return of(rule -> rule.destinationNotIn(network), "! -d " + network);
     }
 
     static Match to(AddressType type) {

@@ -75,7 +75,7 @@ public final class PortGuard implements Closeable {
 
     private static final Duration SAVE_DELAY = Duration.ofSeconds(2);
 
-    /** Each value of {@code --port} in the network adds two rules that every packet passes. */
+    /** Each value of {@code --port} in the network adds rules that every packet passes. */
     private static final int MAX_PORT_RANGES = 16;
 
     /** It has the addresses of all Services on every node, and the rules cover the host's own addresses anyway. */

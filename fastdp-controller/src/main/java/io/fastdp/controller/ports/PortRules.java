@@ -54,6 +54,7 @@ final class PortRules {
     private static final String OUT_SOURCE = "out-source";
     private static final String ROUTED = "routed";
     private static final String USER = "user";
+    private static final String VXLAN_DEVICES = DeviceNames.PREFIX + "-x";
     private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
 
     private final PortPlan plan;
@@ -106,6 +107,7 @@ final class PortRules {
 
     private void addInput() {
         List<Ports> own = List.of(plan.own());
+        addInputShortcut();
         addHook(NftHook.INPUT, own, "in-udp", "in-tcp", IN_FRAGMENT);
         add("in-tcp", ACCEPT, Match.protocol(TCP), Match.ACK);
         for (Protocol protocol : Protocol.values()) {
@@ -131,17 +133,46 @@ final class PortRules {
 
     /**
      * Every packet passes these rules. Without conntrack, nothing reassembles IPv6 packets before them, so a first fragment
-     * that ends before its ports would evade the other two.
+     * that ends before its ports would evade the others.
      */
     private void addHook(NftHook hook, List<Ports> ports, String udp, String tcp, String fragment) {
-        String chain = hook.name().toLowerCase(Locale.ROOT);
+        String chain = chainOf(hook);
         hooks.put(hook, chain);
         for (Ports each : ports) {
-            add(chain, udp, Match.protocol(UDP), Match.ports(each.first(), each.last()));
-            add(chain, tcp, Match.protocol(TCP), Match.ports(each.first(), each.first()));
+            IntStream.rangeClosed(each.first(), each.last()).forEach(port -> add(chain, udp, Match.port(UDP, port)));
+            add(chain, tcp, Match.port(TCP, each.first()));
         }
         if (version == IpVersion.IPV6) {
             add(chain, fragment, Match.FIRST_FRAGMENT);
+        }
+    }
+
+    private static String chainOf(NftHook hook) {
+        return hook.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Accepts VXLAN from the members' uplink in the first rule. The other chains would accept it too, but take longer. */
+    private void addInputShortcut() {
+        if (!kernel.isNftables() || plan.devices().uplinks().isEmpty()) {
+            return;
+        }
+        int port = plan.own().first() + 1;
+        List<Match> matches = new ArrayList<>(List.of(
+                Match.port(port), Match.incoming(plan.devices().uplinks().get(0))));
+        plan.gateways().stream().map(IpPrefix::host).filter(this::has).forEach(each -> matches.add(Match.notTo(each)));
+        if (kernel.translates()) {
+            matches.addAll(List.of(Match.protocol(UDP), Match.originalPort(port)));
+        }
+        add(chainOf(NftHook.INPUT), ACCEPT, matches.toArray(Match[]::new));
+    }
+
+    /** Does the same for the packets of this node's VXLAN devices. */
+    private void addOutputShortcut() {
+        if (kernel.hasDeviceTests()) {
+            int port = plan.own().first() + 1;
+            String chain = chainOf(NftHook.POSTROUTING);
+            add(chain, ACCEPT, Match.port(port), Match.incomingPrefix(VXLAN_DEVICES));
+            add(chain, ACCEPT, Match.port(port), Match.incoming(DeviceNames.vxlan(port)));
         }
     }
 
@@ -183,9 +214,10 @@ final class PortRules {
      */
     private void addOutput() {
         List<Ports> ports = plan.targets().ports();
+        addOutputShortcut();
         addHook(NftHook.POSTROUTING, ports, "out-udp", "out-tcp", OUT_FRAGMENT);
         if (kernel.namesDevice()) {
-            add("out-udp", ACCEPT, Match.incomingPrefix(DeviceNames.PREFIX + "-x"));
+            add("out-udp", ACCEPT, Match.incomingPrefix(VXLAN_DEVICES));
             ports.forEach(each -> add("out-udp", ACCEPT, Match.incoming(DeviceNames.vxlan(each.first() + 1))));
             add("out-udp", ACCEPT, Match.incoming(DeviceNames.WIREGUARD));
         }
@@ -203,8 +235,7 @@ final class PortRules {
         if (kernel.namesDevice()) {
             add("out-udp", USER, Match.OTHER_USER);
         } else {
-            ports.forEach(each -> add(
-                    "out-udp", USER, Match.protocol(UDP), Match.ports(each.first(), each.first()), Match.OTHER_USER));
+            ports.forEach(each -> add("out-udp", USER, Match.port(UDP, each.first()), Match.OTHER_USER));
         }
         if (version == IpVersion.IPV4) { // The copy that the kernel loops back to this host has no socket.
             add("out-udp", REFUSE, Match.to(AddressType.BROADCAST), Match.LOCAL_SOURCE);
