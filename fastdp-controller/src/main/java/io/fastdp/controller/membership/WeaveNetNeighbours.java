@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the members of the Weave Net router that this agent replaces. The router saves only the peers that it was told to
- * dial. It exchanges sleeve's heartbeats with every neighbour, however, and conntrack remembers those for two minutes.
+ * Finds the members of the Weave Net router that this agent replaces. The router saves only its direct
+ * peers. It exchanges sleeve's heartbeats with every neighbour, however, and conntrack remembers those for two minutes.
  */
 public final class WeaveNetNeighbours {
     private static final int UDP = 17;

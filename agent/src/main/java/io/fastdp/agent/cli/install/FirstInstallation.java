@@ -66,7 +66,7 @@ record FirstInstallation(InstallHost host, InstallOptions options, Path staging,
         return isMember ? options : startNetwork(network.failures(), password);
     }
 
-    /** Only a new network gets a random password, so every other host must be told which one it has. */
+    /** Only a new network gets a random password, so every other host needs an explicit choice. */
     private void requireNewNetwork(List<String> peers, boolean isMember) throws IOException {
         if (host.exists(ServiceConfig.PASSWORD_FILE)) {
             throw new IOException(ServiceConfig.PASSWORD_FILE + " exists, but " + ServiceConfig.FILE
