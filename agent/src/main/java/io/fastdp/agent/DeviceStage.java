@@ -1,5 +1,7 @@
 package io.fastdp.agent;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.fastdp.agent.components.NodeDevices;
 import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.teardown.NodeTeardown;
@@ -36,6 +38,10 @@ import org.slf4j.LoggerFactory;
 record DeviceStage(
         AgentContext agent, DeviceSetupContext setup, boolean isFirstStart, Optional<AllocationStore> locked) {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceStage.class);
+
+    /** These tables guard the host's own traffic, with or without the devices. Their owners replace them without a gap. */
+    private static final ImmutableSet<AgentTable> HOST_GUARDS =
+            Sets.immutableEnumSet(AgentTable.PORTS, AgentTable.IPSEC, AgentTable.OFFLOAD, AgentTable.WIREGUARD);
 
     /** Looks at the node, and changes no device yet. */
     static DeviceStage inspect(AgentContext agent) throws IOException {
@@ -95,7 +101,7 @@ record DeviceStage(
      */
     private void removeStaleTables() {
         List<String> removed = new ArrayList<>();
-        for (AgentTable table : AgentTable.values()) {
+        for (AgentTable table : Sets.complementOf(HOST_GUARDS)) {
             try {
                 removed.addAll(table.remove(agent.kernel));
             } catch (NetlinkException e) {

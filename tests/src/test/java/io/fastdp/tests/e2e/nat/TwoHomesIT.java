@@ -161,7 +161,7 @@ class TwoHomesIT {
         node.run("nft", "table ip host { chain source { type nat hook postrouting priority 100; masquerade; }; }")
                 .orFail();
         assertThat(SavedRuleset.assertLoadsAtBoot(node)).content().contains("fastdp-wireguard");
-        pod.run("ping", "-c1", "-W10", Sites.publicAddress(1)).orFail();
+        pod.run("ping", "-c1", "-s8", "-W10", Sites.publicAddress(1)).orFail();
         cluster.signal("STOP");
         try {
             node.run("nft", "delete table ip fastdp-wireguard").orFail();
