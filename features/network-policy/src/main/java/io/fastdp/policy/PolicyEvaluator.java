@@ -96,6 +96,11 @@ public final class PolicyEvaluator {
         return new ConnectionVerdict(side(PolicyType.EGRESS, flow), side(PolicyType.INGRESS, flow));
     }
 
+    /** Like {@link #explain}, for a destination that stands for one host even if it is a broadcast address. */
+    public ConnectionVerdict explainUnicast(AttemptedConnection flow) {
+        return new ConnectionVerdict(side(PolicyType.EGRESS, flow, true), side(PolicyType.INGRESS, flow, true));
+    }
+
     /**
      * An evaluator for connections that other nodes forward and masquerade to their bridge address. An {@code ipBlock}
      * must then contain that address; the node's other addresses do not count.
@@ -290,6 +295,10 @@ public final class PolicyEvaluator {
     }
 
     private Side side(PolicyType type, AttemptedConnection flow) {
+        return side(type, flow, false);
+    }
+
+    private Side side(PolicyType type, AttemptedConnection flow, boolean isUnicast) {
         boolean isSource = type == PolicyType.EGRESS;
         InetAddress own = isSource ? flow.source() : flow.destination();
         InetAddress other = isSource ? flow.destination() : flow.source();
@@ -297,7 +306,7 @@ public final class PolicyEvaluator {
         if (subject.isEmpty() || cluster.isUnknown(own)) {
             return side(type, cluster.isUnknown(own) ? Reason.UNKNOWN_POD : Reason.NO_POD, subject);
         }
-        if (isGroup(other)) {
+        if (!isUnicast && isGroup(other)) {
             return multicast(subject.get(), type);
         }
         Pod pod = subject.get().pod();

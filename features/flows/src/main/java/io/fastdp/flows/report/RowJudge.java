@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -78,8 +79,12 @@ public final class RowJudge {
         Optional<String> domain = Optional.of(flow.destination())
                 .filter(end -> end.kind() == FlowEnd.Kind.OUTSIDE)
                 .map(FlowEnd::name);
-        ConnectionVerdict after = then.among(pods, domain).explain(connection);
-        if (after.allowed() || !now.among(pods, domain).explain(connection).allowed()) {
+        Function<PolicyEvaluator, ConnectionVerdict> verdict =
+                flow.destination().address().isPresent()
+                        ? policies -> policies.among(pods, domain).explain(connection)
+                        : policies -> policies.among(pods, domain).explainUnicast(connection);
+        ConnectionVerdict after = verdict.apply(then);
+        if (after.allowed() || !verdict.apply(now).allowed()) {
             return Optional.empty();
         }
         ConnectionVerdict.Side side = after.egress().reason().allowed() ? after.ingress() : after.egress();
