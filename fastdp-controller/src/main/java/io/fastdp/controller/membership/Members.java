@@ -2,6 +2,7 @@ package io.fastdp.controller.membership;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
+import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.config.MeshOptions;
@@ -9,6 +10,7 @@ import io.fastdp.controller.state.DeferredWriter;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.mesh.Admission;
+import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.Closeable;
 import java.net.InetAddress;
@@ -39,7 +41,10 @@ public final class Members implements Admission, Closeable {
     private final DeferredWriter writer;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> refusalListeners = new CopyOnWriteArrayList<>();
-    private Set<InetAddress> named = Set.of();
+    private Set<InetAddress> named;
+    /** Until the mesh has reported its direct peers, {@link #named} has those of the launch flags. */
+    private boolean isNamedByMesh;
+
     private Set<PeerName> rangeOwners = Set.of();
     private volatile Set<InetAddress> addresses;
 
@@ -58,12 +63,22 @@ public final class Members implements Admission, Closeable {
         this.clock = clock;
         Optional<MemberTable> saved = file.read(MemberTable::decode);
         table = saved.orElseGet(MemberTable::new);
-        addresses = table.addresses();
+        named = literals(options.targets().peers());
+        addresses = ImmutableSet.copyOf(Sets.union(table.addresses(), named));
         writer = new DeferredWriter(
                 file, "fastdp-members", problems, "after a restart, newer members could be refused", () ->
                         new byte[][] {encode()});
         previous.ifPresent(state -> adopt(state, saved.isPresent()));
         problems.watch(this::problems);
+    }
+
+    /** Selects the peers, each given as {@code host[:port]}, that need no name lookup. */
+    static Set<InetAddress> literals(List<String> peers) {
+        return peers.stream()
+                .map(Mesh::hostOf)
+                .filter(InetAddresses::isInetAddress)
+                .map(InetAddresses::forString)
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     /** Beside a list, only the peers that were reachable count, because the state may still name a removed member. */
@@ -138,8 +153,11 @@ public final class Members implements Admission, Closeable {
     @Override
     public void onAddresses(Set<InetAddress> namedNow, Map<PeerName, Set<InetAddress>> seen) {
         change(() -> {
-            boolean hasChanged = !named.equals(namedNow);
-            named = namedNow;
+            isNamedByMesh |= !namedNow.isEmpty();
+            boolean hasChanged = isNamedByMesh && !named.equals(namedNow);
+            if (hasChanged) {
+                named = namedNow;
+            }
             if (table.observe(seen)) {
                 // A new entry may already own a range.
                 table.onRing(rangeOwners);

@@ -1,7 +1,5 @@
 package io.fastdp.controller.membership;
 
-import com.google.common.net.InetAddresses;
-import io.fastdp.mesh.Mesh;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.conntrack.ConnectionFilter;
@@ -34,11 +32,7 @@ public final class WeaveNetNeighbours {
      * @param targets the peers that the router has saved, as {@code host[:port]}
      */
     public static Set<InetAddress> find(NetlinkKernel kernel, int port, List<String> targets) {
-        Set<InetAddress> found = targets.stream()
-                .map(Mesh::hostOf)
-                .filter(InetAddresses::isInetAddress)
-                .map(InetAddresses::forString)
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+        Set<InetAddress> found = new LinkedHashSet<>(Members.literals(targets));
         // The router answers only its members, so a stranger's datagram leaves no entry with a reply.
         ConnectionFilter answered = ConnectionFilter.ALL
                 .withOriginal(TuplePattern.ANY.protocol(UDP))
