@@ -11,6 +11,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -112,7 +114,9 @@ public final class PortProbes {
                 attempt.socket().configureBlocking(false);
                 succeeds(() -> attempt.socket().connect(attempt.target()));
                 for (InetSocketAddress target : List.of(attempt.target(), new InetSocketAddress(address, VXLAN))) {
-                    if (succeeds(() -> datagrams.send(ByteBuffer.wrap(MARK), target) > 0)) {
+                    List<String> before = packetsWithoutKey();
+                    if (succeeds(() -> datagrams.send(ByteBuffer.wrap(MARK), target) > 0)
+                            && packetsWithoutKey().equals(before)) {
                         sent.add(target);
                     }
                 }
@@ -121,6 +125,16 @@ public final class PortProbes {
             USERS.setfsuid(0);
         }
         return sent;
+    }
+
+    /** Without a key, IPsec discards a datagram before the rules see it. Only this counter shows that, and no error. */
+    private static List<String> packetsWithoutKey() throws IOException {
+        Path counters = Path.of("/proc/thread-self/net/xfrm_stat");
+        return Files.exists(counters)
+                ? Files.readAllLines(counters).stream()
+                        .filter(line -> line.startsWith("XfrmOutNoStates"))
+                        .toList()
+                : List.of();
     }
 
     private interface Call {
