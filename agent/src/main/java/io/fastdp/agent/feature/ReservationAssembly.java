@@ -2,10 +2,10 @@ package io.fastdp.agent.feature;
 
 import io.fastdp.agent.components.AgentCore;
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.DeferredWriter;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
-import io.fastdp.controller.state.DeferredWriter;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.fixed.reserved.ReservationTable;
 import io.fastdp.fixed.reserved.ReservedAddress;
 import io.fastdp.fixed.reserved.SharedGateway;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.addressing.ServiceRanges;
 import io.fastdp.controller.config.LaunchConfig;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.objects.ServiceCidrObject;
 import io.fastdp.kubernetes.watch.ClusterObject;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery.Source;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.ApiException;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Enums;
 import com.google.common.base.Splitter;
-import io.fastdp.controller.state.StateFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.fastdp.controller.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fastdp.controller.state.StateFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.fastdp.controller.gateway;
 
 import com.google.common.collect.Sets;
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.ExposeMode;
@@ -15,7 +16,6 @@ import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.RepairBackoff;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.gateway.AddressOrigins.Origin;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.firewall.DnsAllowRules;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.firewall.HostRulesReconciler;

@@ -1,9 +1,9 @@
 package io.fastdp.controller.gateway;
 
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.HookPriority;

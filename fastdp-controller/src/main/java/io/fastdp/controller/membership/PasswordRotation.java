@@ -1,14 +1,14 @@
 package io.fastdp.controller.membership;
 
 import com.google.common.collect.Maps;
+import io.fastdp.base.file.SaveFailures;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.config.PasswordSource;
 import io.fastdp.controller.config.Secret;
-import io.fastdp.controller.state.SaveFailures;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshEvent;
 import io.fastdp.mesh.peer.PeerName;

@@ -1,5 +1,6 @@
 package io.fastdp.controller.startup;
 
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.MeshOptions;
@@ -12,7 +13,6 @@ import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.kernel.InstalledIpsec;
 import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.controller.state.SavedState;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateJournal;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.mesh.peer.PeerName;

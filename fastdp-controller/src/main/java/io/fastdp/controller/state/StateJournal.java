@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
-import io.fastdp.netlink.IoReason;
+import io.fastdp.base.file.IoReason;
+import io.fastdp.base.file.StateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

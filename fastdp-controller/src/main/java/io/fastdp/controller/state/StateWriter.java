@@ -2,14 +2,17 @@ package io.fastdp.controller.state;
 
 import io.fastdp.base.concurrent.LatestValue;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.file.IoReason;
+import io.fastdp.base.file.SaveFailures;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.controller.endpoints.EndpointClaim;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.ForwardingState;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +123,7 @@ public final class StateWriter implements AutoCloseable {
             isDeleted = true;
             try {
                 file.delete();
+                Files.deleteIfExists(StateJournal.pathBeside(file.path()));
             } catch (IOException e) {
                 log.warn(
                         "Cannot remove {}: {}; remove it manually, or the next agent will restore its content",

@@ -3,8 +3,8 @@ package io.fastdp.controller.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.gateway.AddressOrigins.Origin;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.fastdp.controller.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.controller.state.StateFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;

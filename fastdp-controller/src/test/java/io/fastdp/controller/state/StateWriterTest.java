@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.testing.RecordedLog;

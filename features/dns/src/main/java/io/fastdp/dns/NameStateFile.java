@@ -1,11 +1,11 @@
 package io.fastdp.dns;
 
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.fastdp.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;

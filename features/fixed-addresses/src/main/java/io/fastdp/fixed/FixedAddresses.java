@@ -2,6 +2,8 @@ package io.fastdp.fixed;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.cache.CacheBuilder;
+import io.fastdp.base.file.DeferredWriter;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.SupervisedLoop;
@@ -10,8 +12,6 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.BridgePorts;
 import io.fastdp.controller.attach.FixedAddressSource;
 import io.fastdp.controller.config.Ipv6Range;
-import io.fastdp.controller.state.DeferredWriter;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.fixed.gossip.AddressUseGossip;
 import io.fastdp.fixed.gossip.Holder;

@@ -3,12 +3,12 @@ package io.fastdp.fixed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Splitter;
+import io.fastdp.base.file.DeferredWriter;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.attach.AddressOwnership;
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.state.DeferredWriter;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.fixed.pod.AddressList;
 import io.fastdp.fixed.pod.PodApi;
 import io.fastdp.ipam.address.Cidr;

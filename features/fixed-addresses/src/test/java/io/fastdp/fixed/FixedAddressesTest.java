@@ -8,11 +8,11 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.attach.PodRef;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.fixed.gossip.AddressUseGossip;
 import io.fastdp.fixed.gossip.Holder;

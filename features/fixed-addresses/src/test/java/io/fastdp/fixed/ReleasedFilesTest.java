@@ -2,8 +2,8 @@ package io.fastdp.fixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.attach.PodRef;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.fixed.gossip.AddressUseGossip;
 import io.fastdp.fixed.reserved.ReservationTable;

@@ -4,12 +4,12 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.attach.AddressOwnership;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PodRef;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.fixed.pod.PodApi;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.watch.ClusterObject;

@@ -2,6 +2,8 @@ package io.fastdp.flows;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Futures;
+import io.fastdp.base.file.DeferredWriter;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.retry.SupervisedLoop;
@@ -9,8 +11,6 @@ import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.state.BootId;
-import io.fastdp.controller.state.DeferredWriter;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.diagnostics.report.FlowHistoryReport;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.flows.count.ConnectionCounters;

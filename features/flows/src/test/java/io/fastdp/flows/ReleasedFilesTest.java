@@ -2,7 +2,7 @@ package io.fastdp.flows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.controller.state.StateFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.flows.history.Flow;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;

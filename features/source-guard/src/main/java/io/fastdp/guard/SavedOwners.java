@@ -6,7 +6,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import com.google.common.primitives.Ints;
-import io.fastdp.controller.state.StateFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.guard.gossip.OwnerCodec;
 import io.fastdp.guard.owner.PortAllocation;
 import io.fastdp.guard.owner.RankedAddresses;

@@ -2,6 +2,8 @@ package io.fastdp.guard;
 
 import com.google.common.collect.Sets;
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.DeferredWriter;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.attach.AddressOwnership;
 import io.fastdp.controller.attach.AttachedContainers;
@@ -15,8 +17,6 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.state.BootId;
-import io.fastdp.controller.state.DeferredWriter;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.guard.GuardStatus.State;
 import io.fastdp.guard.gossip.OwnerGossip;

@@ -4,11 +4,11 @@ import static io.fastdp.guard.owner.TestAddresses.ranked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Bytes;
+import io.fastdp.base.file.DeferredWriter;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.controller.state.DeferredWriter;
-import io.fastdp.controller.state.StateFile;
 import io.fastdp.guard.owner.PortAllocation;
 import io.fastdp.mesh.testing.Fuzzing;
 import io.fastdp.netlink.route.LinkIndex;

@@ -1,9 +1,9 @@
 package io.fastdp.cni;
 
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.IoReason;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.state.StateFile;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;

@@ -2,12 +2,12 @@ package io.fastdp.docker;
 
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
+import io.fastdp.base.file.IoReason;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
-import io.fastdp.controller.state.StateFile;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

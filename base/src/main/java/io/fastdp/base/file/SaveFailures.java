@@ -1,8 +1,7 @@
-package io.fastdp.controller.state;
+package io.fastdp.base.file;
 
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 
 /** Counts consecutive failures to write a state file, and shows them as a problem. Confined to the writing thread. */

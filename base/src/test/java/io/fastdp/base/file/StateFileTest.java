@@ -1,4 +1,4 @@
-package io.fastdp.controller.state;
+package io.fastdp.base.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

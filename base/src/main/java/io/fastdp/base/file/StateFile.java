@@ -1,11 +1,9 @@
-package io.fastdp.controller.state;
+package io.fastdp.base.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import com.google.common.collect.ObjectArrays;
-import io.fastdp.base.file.AtomicFile;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -27,7 +25,7 @@ public final class StateFile {
      * How long a stopping agent waits for the last write of a file. A sync can take more than a second on a busy node. If
      * the disk hangs, the waits for all files must together stay below the 30 seconds after which a kubelet kills the agent.
      */
-    static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
+    public static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
 
     private static final String MAGIC = "fastdp-state crc32c=";
     private static final int HEADER = MAGIC.length() + 8 + 1;
@@ -95,14 +93,13 @@ public final class StateFile {
     }
 
     /**
-     * Deletes the file, its previous generation and its journal.
+     * Deletes the file and its previous generation.
      *
      * @throws IOException if one of them cannot be deleted
      */
     public void delete() throws IOException {
         Files.deleteIfExists(path);
         Files.deleteIfExists(sibling(".old"));
-        Files.deleteIfExists(StateJournal.pathBeside(path));
     }
 
     /** Moves the file aside because its content is invalid despite a correct checksum. */

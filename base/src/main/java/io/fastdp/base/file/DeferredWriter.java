@@ -1,4 +1,4 @@
-package io.fastdp.controller.state;
+package io.fastdp.base.file;
 
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
