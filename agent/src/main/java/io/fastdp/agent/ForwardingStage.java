@@ -78,8 +78,7 @@ final class ForwardingStage {
         Members members = agent.parts.add(members(adopted));
         mesh.restrictTo(members);
         KnownPeers known = KnownPeers.follow(mesh, adopted.knownPeers());
-        StateWriter writer =
-                agent.parts.add(new StateWriter(agent.stateFile, gossip, known, agent.clock, agent.problems));
+        StateWriter writer = agent.parts.add(new StateWriter(agent.stateFile, gossip, known, agent.problems));
         agent.parts.add(mesh);
         GossipChannel channel = mesh.channel(EndpointGossip.CHANNEL, gossip);
 

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -21,12 +20,6 @@ import org.slf4j.LoggerFactory;
  * once, and never prevents the agent from starting. Not thread-safe.
  */
 public final class StateFile {
-    /**
-     * How long a stopping agent waits for the last write of a file. A sync can take more than a second on a busy node. If
-     * the disk hangs, the waits for all files must together stay below the 30 seconds after which a kubelet kills the agent.
-     */
-    public static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
-
     private static final String MAGIC = "fastdp-state crc32c=";
     private static final int HEADER = MAGIC.length() + 8 + 1;
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);

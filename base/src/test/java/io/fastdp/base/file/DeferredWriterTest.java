@@ -6,10 +6,13 @@ import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
+import io.fastdp.base.retry.Backoff;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,24 @@ class DeferredWriterTest {
         writer.close(Duration.ofMinutes(1));
 
         assertThat(file().read()).hasValue(NEW);
+    }
+
+    @Test
+    void aChangeWaitsForThePendingRetry() throws Exception {
+        ScheduledExecutorService thread = DeferredWriter.thread("writer");
+        AtomicInteger attempts = new AtomicInteger();
+        Backoff anHour = new Backoff(Duration.ofHours(1), Duration.ofHours(1));
+        DeferredWriter writer = new DeferredWriter(thread, anHour, () -> attempts.incrementAndGet() > 1);
+
+        for (int change = 0; change < 3; change++) {
+            writer.saveWithin(Duration.ZERO);
+            thread.submit(() -> {}).get();
+        }
+        int beforeShutdown = attempts.get();
+        writer.close(Duration.ofMinutes(1));
+
+        assertThat(beforeShutdown).isEqualTo(1);
+        assertThat(attempts).hasValue(2);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.fastdp.controller.state;
 
 import io.fastdp.base.concurrent.LatestValue;
-import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.file.DeferredWriter;
 import io.fastdp.base.file.IoReason;
 import io.fastdp.base.file.SaveFailures;
 import io.fastdp.base.file.StateFile;
@@ -17,9 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,11 +34,8 @@ public final class StateWriter implements AutoCloseable {
     /** Long enough to batch the changes at startup into one write that does not compete with the handshakes. */
     static final Duration DELAY = Duration.ofSeconds(1);
 
-    /** The backoff after the first failure. It doubles with each further one. */
-    static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
-
-    /** The maximum backoff. It bounds the changes that are lost if the agent dies before the next attempt. */
-    static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+    /** The longest delay bounds the changes that are lost if the agent dies before the next attempt. */
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     /** Up to this many claims, a full snapshot is always written, which takes no longer than the fsync. */
     static final int JOURNAL_THRESHOLD = 1000;
@@ -49,9 +43,9 @@ public final class StateWriter implements AutoCloseable {
     private final StateFile file;
     private final EndpointGossip endpoints;
     private final KnownPeers known;
-    private final Supplier<Duration> clock;
     private final Logger log;
     private final ScheduledExecutorService thread;
+    private final DeferredWriter writer;
 
     /** A caller that puts the first value here also schedules a {@link #write}. */
     private final LatestValue<ForwardingState> newest = new LatestValue<>();
@@ -59,7 +53,6 @@ public final class StateWriter implements AutoCloseable {
     // The following fields are confined to the writer's thread.
     private @Nullable Written written;
     private final SaveFailures failures;
-    private Duration notBefore = Duration.ZERO;
     private boolean isDeleted;
 
     /**
@@ -73,16 +66,16 @@ public final class StateWriter implements AutoCloseable {
     /**
      * Creates a writer, which writes nothing until it is given a state.
      *
-     * @param clock the monotonic time since the agent's start
      * @param problems records write failures for the status pages
      */
-    public StateWriter(
-            StateFile file,
-            EndpointGossip endpoints,
-            KnownPeers known,
-            Supplier<Duration> clock,
-            OpenProblems problems) {
-        this(file, endpoints, known, clock, LoggerFactory.getLogger(StateWriter.class), ownThread(), problems);
+    public StateWriter(StateFile file, EndpointGossip endpoints, KnownPeers known, OpenProblems problems) {
+        this(
+                file,
+                endpoints,
+                known,
+                LoggerFactory.getLogger(StateWriter.class),
+                DeferredWriter.thread("fastdp-state"),
+                problems);
     }
 
     /** For tests, with their own logger and executor. */
@@ -90,30 +83,22 @@ public final class StateWriter implements AutoCloseable {
             StateFile file,
             EndpointGossip endpoints,
             KnownPeers known,
-            Supplier<Duration> clock,
             Logger log,
             ScheduledExecutorService thread,
             OpenProblems problems) {
         this.file = file;
         this.endpoints = endpoints;
         this.known = known;
-        this.clock = clock;
         this.log = log;
         this.thread = thread;
+        this.writer = new DeferredWriter(thread, BACKOFF, this::write);
         this.failures = new SaveFailures(file, problems);
-    }
-
-    private static ScheduledExecutorService ownThread() {
-        ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Threads.named("fastdp-state"));
-        // Shutdown must not wait for delayed writes.
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        return thread;
     }
 
     /** Schedules a write of this state. */
     public void save(ForwardingState state) {
         if (newest.put(state)) {
-            writeAfter(DELAY);
+            writer.saveWithin(DELAY);
         }
     }
 
@@ -133,25 +118,10 @@ public final class StateWriter implements AutoCloseable {
         });
     }
 
-    private void writeAfter(Duration delay) {
-        if (!thread.isShutdown()) {
-            var unused = thread.schedule(this::write, delay.toMillis(), TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void write() {
-        Duration backoff = notBefore.minus(clock.get());
-        if (backoff.isNegative() || backoff.isZero()) {
-            writeNow();
-        } else {
-            writeAfter(backoff);
-        }
-    }
-
-    private void writeNow() {
+    private boolean write() {
         Optional<ForwardingState> state = newest.take();
         if (state.isEmpty() || isDeleted) {
-            return;
+            return true;
         }
         SavedState mesh = SavedState.of(state.get(), EndpointClaims.NONE).withKnown(known.entries());
         EndpointClaims claims = endpoints.claims();
@@ -161,8 +131,11 @@ public final class StateWriter implements AutoCloseable {
         try {
             written = before == null ? writeSnapshot(mesh, claims) : writeChanges(before, mesh, claims);
             succeeded();
+            return true;
         } catch (IOException e) {
-            failed(state.get(), e);
+            failed(e);
+            newest.putBack(state.get());
+            return false;
         }
     }
 
@@ -185,7 +158,7 @@ public final class StateWriter implements AutoCloseable {
 
     /** Leaves a full snapshot, in case the next agent is of a release that does not read the journal. */
     private void writeLast() {
-        writeNow();
+        write();
         Written last = written;
         try {
             if (last != null && !last.isSnapshot() && !isDeleted) {
@@ -201,10 +174,9 @@ public final class StateWriter implements AutoCloseable {
             log.info("{} was written after {} failed attempts", file.path(), failures.count());
         }
         failures.clear();
-        notBefore = Duration.ZERO;
     }
 
-    private void failed(ForwardingState state, IOException reason) {
+    private void failed(IOException reason) {
         if (failures.count() == 0) {
             log.warn(
                     "Cannot write {}: {}; a restarted agent would use stale state and drop traffic."
@@ -213,22 +185,17 @@ public final class StateWriter implements AutoCloseable {
                     file.path(),
                     IoReason.of(reason));
         }
-        Duration backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF).delay(failures.count());
         failures.add(reason, "a restart would drop traffic");
-        notBefore = clock.get().plus(backoff);
-        if (newest.putBack(state)) {
-            writeAfter(backoff);
-        }
     }
 
-    /** Writes any pending state and stops the thread, waiting up to {@link StateFile#SHUTDOWN_TIMEOUT}. */
+    /** Writes any pending state and stops the thread, waiting up to {@link DeferredWriter#SHUTDOWN_TIMEOUT}. */
     @Override
     public void close() {
-        close(StateFile.SHUTDOWN_TIMEOUT);
+        close(DeferredWriter.SHUTDOWN_TIMEOUT);
     }
 
     void close(Duration timeout) {
         thread.execute(this::writeLast);
-        Threads.finish(thread, timeout);
+        writer.close(timeout);
     }
 }

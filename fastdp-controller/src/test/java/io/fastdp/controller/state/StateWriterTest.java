@@ -61,7 +61,7 @@ class StateWriterTest {
     }
 
     private StateWriter writer() {
-        return new StateWriter(file(), gossip(), known, () -> Duration.ZERO, new OpenProblems());
+        return new StateWriter(file(), gossip(), known, new OpenProblems());
     }
 
     private static EndpointGossip gossip() {
@@ -93,7 +93,7 @@ class StateWriterTest {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(1500));
             return Map.of();
         });
-        StateWriter writer = new StateWriter(file(), gossip(), slow, () -> Duration.ZERO, new OpenProblems());
+        StateWriter writer = new StateWriter(file(), gossip(), slow, new OpenProblems());
         writer.save(state(7));
 
         writer.close(Duration.ofMinutes(1));
@@ -304,7 +304,7 @@ class StateWriterTest {
         }
 
         StateWriter writer() {
-            return new StateWriter(file(), endpoints, known, () -> now, log, this, problems);
+            return new StateWriter(file(), endpoints, known, log, this, problems);
         }
 
         @Override

@@ -103,8 +103,7 @@ public final class PolicyAgent implements PolicyControl {
                         System::nanoTime));
         InheritedRules inherited = InheritedRules.read(tables);
         enforcer.inherit(inherited);
-        ClusterPolicyFile file =
-                new ClusterPolicyFile(saved, task -> Threads.start("fastdp-policy-file", task), System::nanoTime);
+        ClusterPolicyFile file = new ClusterPolicyFile(saved);
         PolicyWatches watches = new PolicyWatches(watch, inbox, enforcer);
         watches.watchPolicies(inherited.lastKnown(file.read()));
         PolicyAgent agent = new PolicyAgent(inbox, enforcer, host, tables, watches, file);

@@ -91,6 +91,7 @@ final class PolicyLoop implements Runnable {
         blocked.close();
         port.close();
         enforcer.close();
+        file.close();
     }
 
     private long untilNext() {

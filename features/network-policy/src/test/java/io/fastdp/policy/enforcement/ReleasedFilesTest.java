@@ -24,7 +24,7 @@ class ReleasedFilesTest {
 
     @Test
     void savedPoliciesApplyWhileTheApiServerRefusesToListThem() {
-        ClusterPolicySources saved = new ClusterPolicyFile(FILE, Runnable::run, System::nanoTime).read();
+        ClusterPolicySources saved = new ClusterPolicyFile(FILE).read();
         Listener listener = new Listener();
 
         new ClusterPolicyFallback(Optional.of(saved), listener, refusal -> {}).forbidden(Instant.EPOCH, "403");
