@@ -35,7 +35,7 @@ record Activation(AgentContext agent, AgentCore core) {
                     .get()
                     .begin(
                             targets.size(),
-                            host.attacher().bridgeAddresses(),
+                            host.attacher().bridgeAddresses().all(),
                             host.attached().lastPublished());
         }
         PortGuard ports = agent.parts.add(new PortGuard(

@@ -132,7 +132,7 @@ public final class ServiceRangeReconciler {
         if (now.routed().isEmpty() && routed.ranges().isEmpty()) {
             return;
         }
-        Routed wanted = new Routed(now.routed(), on.attacher().bridgeAddresses());
+        Routed wanted = new Routed(now.routed(), on.attacher().bridgeAddresses().all());
         ServiceRoutes routes = on.attacher().serviceRoutes();
         routes.onHost(now.routed());
         List<Cidr> inside = Cidr.ipv4(wanted.bridgeAddresses()).stream()
@@ -183,7 +183,7 @@ public final class ServiceRangeReconciler {
     }
 
     private void replace(Node on, Cidr old, Cidr next) throws IOException {
-        if (old.equals(next) || !on.attacher().bridgeAddresses().contains(old.prefix())) {
+        if (old.equals(next) || !on.attacher().bridgeAddresses().all().contains(old.prefix())) {
             return;
         }
         containers.lock();
@@ -195,9 +195,10 @@ public final class ServiceRangeReconciler {
         LOG.warn("The bridge's address {} lay in a Service range; the pods' gateway is now {}", old, next);
         var unused = on.allocator().ask(n -> new AllocatorEvent.Free(n, AttachmentService.EXPOSED, old.address()));
         on.programmer().later(ATTACH_TIME, TASK, () -> {
-            on.attacher().reroute(old.address(), next.address());
+            on.attacher().bridgeAddresses().reroute(old.address(), next.address());
             if (on.ipv6().isPresent()) {
                 on.attacher()
+                        .bridgeAddresses()
                         .reroute(
                                 on.ipv6().get().derive(old.address()),
                                 on.ipv6().get().derive(next.address()));

@@ -202,7 +202,7 @@ public final class AttachExecutor implements BridgePorts, Closeable {
 
     @Override
     public CompletionStage<Set<IpPrefix>> bridgeAddresses() {
-        return run(attacher -> host.gateway().routing(attacher.bridgeAddresses()));
+        return run(attacher -> host.gateway().routing(attacher.bridgeAddresses().all()));
     }
 
     @Override

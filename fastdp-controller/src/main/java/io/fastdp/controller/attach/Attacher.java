@@ -6,7 +6,6 @@ import static io.fastdp.controller.attach.NamespaceWork.withErrorContext;
 
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Sets;
-import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.BridgePorts.AttachResult;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.BridgeException;
@@ -238,7 +237,7 @@ public final class Attacher {
         boolean choseMac = isNew || (!missing.isEmpty() && wanted.mac().equals(Optional.of(end.mac())));
         ownership.grant(
                 hostEnd,
-                Optional.of(end.mac()).filter(any -> choseMac),
+                choseMac ? Optional.of(end.mac()) : Optional.empty(),
                 missing,
                 Sets.intersection(wanted.ipAddresses(), present));
         try {
@@ -361,46 +360,14 @@ public final class Attacher {
         return new DockerVethPairs(route, bridge(), plug, ownership, admission);
     }
 
-    private BridgeAddresses own() throws IOException {
-        return new BridgeAddresses(route, bridge());
+    /** The bridge's own addresses, for use on this attacher's thread. */
+    public BridgeAddresses bridgeAddresses() {
+        return new BridgeAddresses(route, bridge);
     }
 
-    /** Gives the bridge an address, and announces it; returns whether it is new. */
-    public boolean expose(Cidr address) throws BridgeException {
-        return expose(address.prefix());
-    }
-
-    public boolean expose(IpPrefix address) throws BridgeException {
-        return withErrorContext("expose " + bridge + " as " + address, () -> own().add(address));
-    }
-
-    /** Restores an address of the bridge, and the route to its network; returns whether either was missing. */
-    public boolean restore(IpPrefix address) throws BridgeException {
-        return withErrorContext("restore " + address + " of " + bridge, () -> own().restore(address));
-    }
-
-    /** The IPv6 addresses of the bridge that are derived from this address, under any prefix. */
-    public List<IpPrefix> derivedIpv6(Cidr address) throws IOException {
-        return ContainerEndConfigurer.derivedIpv6(route, bridge(), address);
-    }
-
-    /** Removes exactly this address from the bridge. */
-    public void removeAddress(IpPrefix address) throws IOException {
-        own().remove(address);
-    }
-
-    /** Moves containers' routes from one gateway to another. */
-    public void reroute(InetAddress from, InetAddress to) throws BridgeException {
-        withErrorContext(
-                "move routes via " + InetAddresses.toAddrString(from) + " to " + InetAddresses.toAddrString(to), () -> {
-                    own().reroute(from, to);
-                    return true;
-                });
-    }
-
-    /** The records of which addresses of the bridge the containers use as their gateways. */
-    public GatewayRecords gatewayRecords() throws IOException {
-        return new GatewayRecords(route, bridge());
+    /** The connections to the host's other bridges, for use on this attacher's thread. */
+    public BridgeConnector connector() {
+        return new BridgeConnector(route, bridge, plug);
     }
 
     /** The routes to Service ranges on this host and in its containers. */
@@ -408,45 +375,9 @@ public final class Attacher {
         return new ServiceRoutes(route, bridge());
     }
 
-    /** Removes an address and its derived IPv6 addresses from the bridge; returns whether the bridge had it. */
-    public boolean hide(Cidr address) throws BridgeException {
-        return withErrorContext("hide " + address + " of " + bridge, () -> {
-            gatewayRecords().replace(address, Optional.empty());
-            return ContainerEndConfigurer.removeAddress(route, bridge(), address);
-        });
-    }
-
-    /**
-     * Joins another Linux bridge of this host to the network, so that both form one broadcast domain. Lasts until
-     * {@link #part} or until one of the bridges is removed.
-     *
-     * @return false if it was joined already
-     */
-    public boolean join(String other) throws BridgeException {
-        return withErrorContext("join bridge " + other, () -> new BridgeConnector(route, bridge(), plug).join(other));
-    }
-
-    /** Separates a joined bridge from the network; returns whether it was joined. */
-    public boolean part(String other) throws BridgeException {
-        return removeInterface(DeviceNames.join(other).outer());
-    }
-
-    /** Whether another bridge is joined to the network. */
-    public boolean hasJoined() throws BridgeException {
-        return withErrorContext(
-                "list the bridges joined to " + bridge,
-                () -> route.links().portsOf(bridge().index()).stream().anyMatch(DeviceNames::isJoin));
-    }
-
     /** All attached interfaces. They are read from the kernel, so the list is complete after a restart. */
     public List<Attachment> list() throws BridgeException {
         return withErrorContext("list what is attached to " + bridge, () -> search.of(bridge()));
-    }
-
-    /** The bridge's own addresses. */
-    public Set<IpPrefix> bridgeAddresses() throws BridgeException {
-        return withErrorContext(
-                "list the addresses of " + bridge, () -> ContainerEndConfigurer.addresses(route, bridge()));
     }
 
     private Link hostEndOf(Link inner, InterfaceRequest request, Link master) throws IOException {
@@ -472,9 +403,6 @@ public final class Attacher {
     }
 
     private Link bridge() throws IOException {
-        return route.links()
-                .get(bridge)
-                .filter(link -> link.isOfKind("bridge") || link.isOfKind("openvswitch"))
-                .orElseThrow(() -> new BridgeException("bridge \"" + bridge + "\" not present; did you launch weave?"));
+        return AttachmentSearch.bridge(route, bridge);
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.controller.attach;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.netlink.Errno;
@@ -53,6 +54,14 @@ public final class AttachmentSearch {
     /** Work on a container's end, in its namespace. */
     public interface Visitor {
         void visit(Link port, RouteNetlink inside, Link inner) throws IOException;
+    }
+
+    /** Looks up the network's bridge, which is a Linux bridge or an openvswitch datapath. */
+    static Link bridge(RouteNetlink route, String name) throws IOException {
+        return route.links()
+                .get(name)
+                .filter(link -> link.isOfKind("bridge") || link.isOfKind("openvswitch"))
+                .orElseThrow(() -> new BridgeException("bridge \"" + name + "\" not present; did you launch weave?"));
     }
 
     List<Attachment> of(Link bridge) throws IOException {

@@ -1,6 +1,11 @@
 package io.fastdp.controller.attach;
 
+import static io.fastdp.controller.attach.NamespaceWork.withErrorContext;
+
+import com.google.common.net.InetAddresses;
+import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.LinkSettings;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.InterfaceAddress;
@@ -13,14 +18,41 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Adds, restores and removes the bridge's own IPv4 and IPv6 addresses. Confined to one thread; blocks on the kernel.
  */
-record BridgeAddresses(RouteNetlink route, Link bridge) {
+public final class BridgeAddresses {
+    private final RouteNetlink route;
+    private final String name;
+
+    BridgeAddresses(RouteNetlink route, String bridge) {
+        this.route = route;
+        this.name = bridge;
+    }
+
+    public Set<IpPrefix> all() throws BridgeException {
+        return withErrorContext(
+                "list the addresses of " + name, () -> ContainerEndConfigurer.addresses(route, bridge()));
+    }
+
+    /** The IPv6 addresses of the bridge that are derived from this address, under any prefix. */
+    public List<IpPrefix> derivedIpv6(Cidr address) throws IOException {
+        return ContainerEndConfigurer.derivedIpv6(route, bridge(), address);
+    }
+
+    /** The records of which addresses of the bridge the containers use as their gateways. */
+    public GatewayRecords gatewayRecords() throws IOException {
+        return new GatewayRecords(route, bridge());
+    }
 
     /** Adds an address, and announces it; returns whether it is new. */
-    boolean add(IpPrefix address) throws IOException {
+    public boolean expose(IpPrefix address) throws BridgeException {
+        return withErrorContext("expose " + name + " as " + address, () -> add(bridge(), address));
+    }
+
+    private boolean add(Link bridge, IpPrefix address) throws IOException {
         InterfaceAddress own = new InterfaceAddress(bridge.index(), address);
         if (address.isIpv6()) {
             ContainerEndConfigurer.prepareIpv6(bridge.name(), bridge.mtu());
@@ -40,8 +72,12 @@ record BridgeAddresses(RouteNetlink route, Link bridge) {
     }
 
     /** Restores an address, and the route to its network; returns whether either was missing. */
-    boolean restore(IpPrefix address) throws IOException {
-        if (add(address)) {
+    public boolean restore(IpPrefix address) throws BridgeException {
+        return withErrorContext("restore " + address + " of " + name, () -> restore(bridge(), address));
+    }
+
+    private boolean restore(Link bridge, IpPrefix address) throws IOException {
+        if (add(bridge, address)) {
             return true;
         }
         IpPrefix network = address.subnet();
@@ -55,12 +91,29 @@ record BridgeAddresses(RouteNetlink route, Link bridge) {
         return true;
     }
 
-    void remove(IpPrefix address) throws NetlinkException {
-        route.addresses().delete(new InterfaceAddress(bridge.index(), address));
+    /** Removes an address and its derived IPv6 addresses; returns whether the bridge had it. */
+    public boolean hide(Cidr address) throws BridgeException {
+        return withErrorContext("hide " + address + " of " + name, () -> {
+            gatewayRecords().replace(address, Optional.empty());
+            return ContainerEndConfigurer.removeAddress(route, bridge(), address);
+        });
+    }
+
+    /** Removes exactly this address. */
+    public void remove(IpPrefix address) throws IOException {
+        route.addresses().delete(new InterfaceAddress(bridge().index(), address));
     }
 
     /** Moves containers' routes from one gateway to another. */
-    void reroute(InetAddress from, InetAddress to) throws IOException {
+    public void reroute(InetAddress from, InetAddress to) throws BridgeException {
+        withErrorContext(
+                "move routes via " + InetAddresses.toAddrString(from) + " to " + InetAddresses.toAddrString(to), () -> {
+                    reroute(bridge(), from, to);
+                    return true;
+                });
+    }
+
+    private void reroute(Link bridge, InetAddress from, InetAddress to) throws IOException {
         AttachmentSearch containers = new AttachmentSearch(route);
         containers.visitNamespaces(
                 containers.ports(bridge),
@@ -80,6 +133,10 @@ record BridgeAddresses(RouteNetlink route, Link bridge) {
                     }
                     return true;
                 }));
+    }
+
+    private Link bridge() throws IOException {
+        return AttachmentSearch.bridge(route, name);
     }
 
     private static List<Route> routes(RouteNetlink of, InetAddress like) throws NetlinkException {

@@ -1,5 +1,7 @@
 package io.fastdp.controller.attach;
 
+import static io.fastdp.controller.attach.NamespaceWork.withErrorContext;
+
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.LinkSettings;
@@ -15,10 +17,45 @@ import java.util.Optional;
  * Connects other Linux bridges of this host to the network by a veth pair. Confined to one thread; blocks on the
  * kernel.
  */
-record BridgeConnector(RouteNetlink route, Link master, PortAttacher plug) {
-    /** Returns false if the bridge was joined already. */
-    boolean join(String other) throws IOException {
+public final class BridgeConnector {
+    private final RouteNetlink route;
+    private final String bridge;
+    private final PortAttacher plug;
 
+    BridgeConnector(RouteNetlink route, String bridge, PortAttacher plug) {
+        this.route = route;
+        this.bridge = bridge;
+        this.plug = plug;
+    }
+
+    /** Whether another bridge is joined to the network. */
+    public boolean hasJoined() throws BridgeException {
+        return withErrorContext(
+                "list the bridges joined to " + bridge,
+                () -> route
+                        .links()
+                        .portsOf(AttachmentSearch.bridge(route, bridge).index())
+                        .stream()
+                        .anyMatch(DeviceNames::isJoin));
+    }
+
+    /** Separates a joined bridge from the network; returns whether it was joined. */
+    public boolean part(String other) throws BridgeException {
+        String outer = DeviceNames.join(other).outer();
+        return withErrorContext("remove " + outer, () -> route.links().delete(outer));
+    }
+
+    /**
+     * Joins another bridge to the network, so that both form one broadcast domain. Lasts until {@link #part} or until
+     * one of the bridges is removed.
+     *
+     * @return false if it was joined already
+     */
+    public boolean join(String other) throws BridgeException {
+        return withErrorContext("join bridge " + other, () -> join(AttachmentSearch.bridge(route, bridge), other));
+    }
+
+    private boolean join(Link master, String other) throws IOException {
         Link device = route.links()
                 .get(other)
                 .filter(link -> link.isOfKind("bridge") && !link.index().equals(master.index()))
@@ -28,14 +65,14 @@ record BridgeConnector(RouteNetlink route, Link master, PortAttacher plug) {
         UndoLog undo = new UndoLog();
         try {
             pair.ensure(route, undo);
-            return join(pair, device);
+            return connect(pair, master, device);
         } catch (IOException e) {
             undo.rollBack(e);
             throw e;
         }
     }
 
-    private boolean join(VethPair pair, Link other) throws IOException {
+    private boolean connect(VethPair pair, Link master, Link other) throws IOException {
         Link inner = LinkSettings.present(route, pair.inner());
         boolean isNew = inner.master().isEmpty();
         if (isNew) {

@@ -1,7 +1,7 @@
 package io.fastdp.controller.gateway;
 
 import com.google.common.collect.Sets;
-import io.fastdp.controller.attach.Attacher;
+import io.fastdp.controller.attach.BridgeAddresses;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.LocalEndpoint;
@@ -44,8 +44,8 @@ final class GatewayIpv6Addresses {
     }
 
     /** Adopts the bridge's IPv6 addresses that are derived from this address under other prefixes. */
-    void adopt(Attacher attacher, Cidr address) throws IOException {
-        attacher.derivedIpv6(address).stream()
+    void adopt(BridgeAddresses addresses, Cidr address) throws IOException {
+        addresses.derivedIpv6(address).stream()
                 .filter(each -> !current(address).equals(Optional.of(each)))
                 .forEach(former::add);
     }
@@ -90,12 +90,12 @@ final class GatewayIpv6Addresses {
     /**
      * Removes addresses of former prefixes that were unused in two consecutive checks; returns whether there were any.
      */
-    boolean expire(Attacher attacher, String bridge, EndpointTable endpoints) throws IOException {
+    boolean expire(BridgeAddresses addresses, String bridge, EndpointTable endpoints) throws IOException {
         Set<IpPrefix> before = unused;
         unused = former.stream().filter(each -> !isUsed(each, endpoints)).collect(Collectors.toSet());
         Set<IpPrefix> gone = Sets.intersection(before, unused);
         for (IpPrefix each : gone) {
-            attacher.removeAddress(each);
+            addresses.remove(each);
             former.remove(each);
             LOG.info("Bridge \"{}\" no longer has {}: no container has an address of that prefix", bridge, each);
         }

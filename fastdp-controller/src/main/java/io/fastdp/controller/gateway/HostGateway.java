@@ -90,7 +90,7 @@ public final class HostGateway implements HostAttachment, Closeable {
         if (config.role() == NetworkRole.PRIMARY) {
             LaunchConfig.Ipam ipam = config.ipam();
             gateway.restore(
-                    attacher, ipam.range(), ipam.defaultSubnet().or(ipam::range).filter(any -> hasCniPlugin));
+                    attacher, ipam.range(), hasCniPlugin ? ipam.defaultSubnet().or(ipam::range) : Optional.empty());
         }
         return gateway;
     }
@@ -130,7 +130,7 @@ public final class HostGateway implements HostAttachment, Closeable {
         try {
             exposures.restore();
             hostOnly.restore(exposures.all());
-            joined = attacher.hasJoined();
+            joined = attacher.connector().hasJoined();
             adoptOrigins(attacher, pluginSubnet);
             filterRouted(); // After a reboot, the filter must precede the addresses.
             for (ExposedAddress each : exposures.all()) {
@@ -140,20 +140,20 @@ public final class HostGateway implements HostAttachment, Closeable {
                                 "The host does not reach the isolated network {}: run 'fastdp hide {}'",
                                 network,
                                 each.address()));
-                if (attacher.expose(each.address())) {
+                if (attacher.bridgeAddresses().expose(each.address().prefix())) {
                     LOG.info("Re-exposing {} on bridge \"{}\"", each.address(), bridge);
                 }
             }
-            if (Cidr.ipv4(attacher.bridgeAddresses()).isEmpty()) {
+            if (Cidr.ipv4(attacher.bridgeAddresses().all()).isEmpty()) {
                 restoreFromContainers(attacher);
             }
             boolean hasAdopted = false;
-            for (Cidr each : Cidr.ipv4(attacher.bridgeAddresses())) {
+            for (Cidr each : Cidr.ipv4(attacher.bridgeAddresses().all())) {
                 boolean isInRange = range.isPresent() && range.get().contains(each.address());
                 hasAdopted |= exposures.found(each) && isInRange;
             }
             for (ExposedAddress each : exposures.all()) {
-                ipv6.adopt(attacher, each.address());
+                ipv6.adopt(attacher.bridgeAddresses(), each.address());
             }
             for (ExposedAddress each : exposures.all()) {
                 exposeIpv6(attacher, each.address());
@@ -188,7 +188,7 @@ public final class HostGateway implements HostAttachment, Closeable {
 
     private void findGateways(Attacher attacher) throws IOException {
         if (!origins.with(Origin.UNKNOWN).isEmpty()) {
-            origins.usedAsGateways(attacher.gatewayRecords().all());
+            origins.usedAsGateways(attacher.bridgeAddresses().gatewayRecords().all());
             saveInferredOrigins();
         }
     }
@@ -228,8 +228,8 @@ public final class HostGateway implements HostAttachment, Closeable {
 
     /** Running containers still need their gateways after the node has lost both the bridge and the file. */
     private void restoreFromContainers(Attacher attacher) throws IOException {
-        for (Cidr each : attacher.gatewayRecords().all()) {
-            attacher.expose(each);
+        for (Cidr each : attacher.bridgeAddresses().gatewayRecords().all()) {
+            attacher.bridgeAddresses().expose(each.prefix());
             LOG.info("Restored {} on bridge \"{}\", because containers use it as their gateway", each, bridge);
         }
     }
@@ -245,7 +245,7 @@ public final class HostGateway implements HostAttachment, Closeable {
         try {
             BestEffort.run(addresses(), each -> {
                 String what = each + " of " + bridge;
-                if (backoff.isDue(what) && attacher.restore(each)) {
+                if (backoff.isDue(what) && attacher.bridgeAddresses().restore(each)) {
                     missing.add(what);
                 }
             });
@@ -257,7 +257,7 @@ public final class HostGateway implements HostAttachment, Closeable {
 
     /** Removes addresses of former IPv6 prefixes once no container needs them. */
     public synchronized void expire(Attacher attacher, EndpointTable endpoints) throws IOException {
-        if (!ipv6.former().isEmpty() && ipv6.expire(attacher, bridge, endpoints)) {
+        if (!ipv6.former().isEmpty() && ipv6.expire(attacher.bridgeAddresses(), bridge, endpoints)) {
             var unused = changed(true);
         }
     }
@@ -270,7 +270,7 @@ public final class HostGateway implements HostAttachment, Closeable {
     private void exposeIpv6(Attacher attacher, Cidr address) throws BridgeException {
         Optional<IpPrefix> derived = ipv6.current(address);
         if (derived.isPresent()) {
-            attacher.expose(derived.get());
+            attacher.bridgeAddresses().expose(derived.get());
         }
     }
 
@@ -286,7 +286,7 @@ public final class HostGateway implements HostAttachment, Closeable {
         }
         hostOnly.set(address, mode == ExposeMode.HOST_ONLY, exposures.all());
         exposeIpv6(attacher, address); // first, since it is the one that a host may refuse
-        boolean added = attacher.expose(address);
+        boolean added = attacher.bridgeAddresses().expose(address.prefix());
         if (mode == ExposeMode.HOST_ONLY) {
             origins.remove(address);
         } else if (!mode.isGateway()) {
@@ -301,7 +301,7 @@ public final class HostGateway implements HostAttachment, Closeable {
 
     @Override
     public synchronized CompletionStage<Boolean> hide(Attacher attacher, Cidr address) throws IOException {
-        boolean removed = attacher.hide(address);
+        boolean removed = attacher.bridgeAddresses().hide(address);
         exposures.remove(address);
         hostOnly.set(address, false, exposures.all());
         ipv6.hidden(address);
@@ -325,13 +325,15 @@ public final class HostGateway implements HostAttachment, Closeable {
     public synchronized void replace(Attacher attacher, Cidr old, Cidr next) throws IOException {
         expose(attacher, next, modeOf(old));
         origins.of(old).ifPresent(origin -> origins.put(next, origin));
-        attacher.gatewayRecords().replace(old, Optional.of(next));
+        attacher.bridgeAddresses().gatewayRecords().replace(old, Optional.of(next));
         hide(attacher, old);
-        attacher.reroute(old.address(), next.address());
+        attacher.bridgeAddresses().reroute(old.address(), next.address());
         Optional<IpPrefix> derived = ipv6.current(old);
         if (derived.isPresent()) {
-            attacher.reroute(
-                    derived.get().address(), ipv6.current(next).orElseThrow().address());
+            attacher.bridgeAddresses()
+                    .reroute(
+                            derived.get().address(),
+                            ipv6.current(next).orElseThrow().address());
         }
         clash = Optional.empty();
     }
@@ -367,15 +369,15 @@ public final class HostGateway implements HostAttachment, Closeable {
     @Override
     public synchronized CompletionStage<Boolean> join(Attacher attacher, String other) throws IOException {
         requirePrimary("it cannot be joined to another bridge of the host");
-        boolean added = attacher.join(other);
+        boolean added = attacher.connector().join(other);
         joined = true;
         return changed(added);
     }
 
     @Override
     public synchronized CompletionStage<Boolean> part(Attacher attacher, String other) throws IOException {
-        boolean removed = attacher.part(other);
-        joined = attacher.hasJoined();
+        boolean removed = attacher.connector().part(other);
+        joined = attacher.connector().hasJoined();
         return changed(removed);
     }
 

@@ -120,7 +120,7 @@ class AttacherKernelTest {
     }
 
     private boolean join(String other) throws IOException {
-        return node.namespace.call(() -> node.attacher().join(other));
+        return node.namespace.call(() -> node.attacher().connector().join(other));
     }
 
     @Test
@@ -142,9 +142,9 @@ class AttacherKernelTest {
                 .isEmpty();
         assertThatThrownBy(() -> join("br-9999956789ab"))
                 .hasMessageContaining("another bridge whose name has the same suffix");
-        assertThat(node.attacher().part(other)).isTrue();
-        assertThat(node.attacher().hasJoined()).isFalse();
-        assertThat(node.attacher().part(other)).isFalse();
+        assertThat(node.attacher().connector().part(other)).isTrue();
+        assertThat(node.attacher().connector().hasJoined()).isFalse();
+        assertThat(node.attacher().connector().part(other)).isFalse();
     }
 
     @Test

@@ -19,7 +19,7 @@ class GatewayRecordsKernelTest {
     void recordFollowsTheBridgesAddressAndKeepsTheRestOfTheAlias() throws IOException {
         try (TestNode node = new TestNode()) {
             Attachment made = attachBehind(node, HOST);
-            GatewayRecords records = node.attacher().gatewayRecords();
+            GatewayRecords records = node.attacher().bridgeAddresses().gatewayRecords();
             assertThat(records.all()).containsExactly(HOST);
 
             records.replace(HOST, Optional.of(OTHER));
@@ -36,7 +36,7 @@ class GatewayRecordsKernelTest {
         try (TestNode node = new TestNode()) {
             attachBehind(node, OTHER);
 
-            assertThat(node.attacher().gatewayRecords().all()).isEmpty();
+            assertThat(node.attacher().bridgeAddresses().gatewayRecords().all()).isEmpty();
         }
     }
 
@@ -45,7 +45,7 @@ class GatewayRecordsKernelTest {
         InterfaceOptions options = new InterfaceOptions(true, OptionalInt.empty(), List.of(), List.of(PodRoute.DEFAULT))
                 .via(gateway.address());
         return node.namespace.call(() -> {
-            node.attacher().expose(HOST);
+            node.attacher().bridgeAddresses().expose(HOST.prefix());
             return node.attacher()
                     .attach(new InterfaceRequest(
                             plain.container(),

@@ -44,7 +44,9 @@ class MultiHomingKernelTest {
     @BeforeEach
     void startContainer() throws IOException {
         node = new TestNode();
-        node.namespace.call(() -> node.attacher().expose(Cidr.parse("10.32.0.1/12")));
+        node.namespace.call(() -> node.attacher()
+                .bridgeAddresses()
+                .expose(Cidr.parse("10.32.0.1/12").prefix()));
         container = new NamespaceRef.OfProcess(node.container());
         namespace = container.open();
         inside = RouteNetlink.open(namespace.kernel());
@@ -158,7 +160,7 @@ class MultiHomingKernelTest {
         attach("net1", "10.36.5.1/24");
         InetAddress next = InetAddresses.forString("10.32.0.9");
 
-        node.attacher().reroute(GATEWAY, next);
+        node.attacher().bridgeAddresses().reroute(GATEWAY, next);
 
         assertThat(inside.routes().entries(GATEWAY).stream().flatMap(entry -> entry.gateway().stream()))
                 .containsExactly(next, next);

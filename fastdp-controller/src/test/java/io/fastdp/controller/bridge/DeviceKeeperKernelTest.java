@@ -276,10 +276,12 @@ public class DeviceKeeperKernelTest {
         host.call(() -> Sysctl.write("ipv4/conf/weave/promote_secondaries", 0));
         keeper();
         Attacher attacher = new Attacher(route, "weave");
-        host.call(() -> attacher.expose(Cidr.parse("10.32.0.1/12")) && attacher.expose(Cidr.parse("10.32.0.2/12")));
+        host.call(() -> attacher.bridgeAddresses()
+                        .expose(Cidr.parse("10.32.0.1/12").prefix())
+                && attacher.bridgeAddresses().expose(Cidr.parse("10.32.0.2/12").prefix()));
 
-        attacher.hide(Cidr.parse("10.32.0.1/12"));
+        attacher.bridgeAddresses().hide(Cidr.parse("10.32.0.1/12"));
 
-        assertThat(attacher.bridgeAddresses()).containsExactly(IpPrefix.parse("10.32.0.2/12"));
+        assertThat(attacher.bridgeAddresses().all()).containsExactly(IpPrefix.parse("10.32.0.2/12"));
     }
 }
