@@ -9,8 +9,6 @@ import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.blocked.BlockReason;
-import io.fastdp.policy.blocked.BlockedPort;
-import io.fastdp.policy.blocked.DenyRule;
 import io.fastdp.policy.blocked.DropExplainer;
 import io.fastdp.policy.conntrack.ForbiddenConnectionTerminator;
 import io.fastdp.policy.model.ClusterPolicy;
@@ -23,7 +21,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -444,73 +441,31 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     }
 
     /** Why policies exist but are not enforced. */
-    private Optional<String> obstacle() {
+    Optional<String> obstacle() {
         return policies.isEmpty() || phase != Phase.ENFORCING ? Optional.empty() : preconditions.first();
     }
 
-    /**
-     * The status for the operator.
-     *
-     * @param fault why the last attempt failed; blank if it succeeded
-     * @param faults number of failed attempts
-     * @param dropped packets by reason
-     * @param blocked connections by destination
-     * @param denied connections by rule
-     */
-    PolicyStatus status(
-            String fault,
-            long faults,
-            int waiting,
-            Map<String, Long> dropped,
-            Map<BlockedPort, Long> blocked,
-            Map<DenyRule, Long> denied) {
-        List<String> troubles = errors.summary();
-        List<String> doubts = new ArrayList<>();
-        writer.refused()
-                .forEach(policy -> doubts.add("the kernel rejects the rules of network policy " + policy
-                        + ": pods that it isolates have no connections"));
-        doubts.addAll(lists.doubts(() -> isEnforcing() ? state.inUse() : inherited.policies()));
-        if (phase == Phase.OTHER && policies.keySet().stream().anyMatch(NamespacedName::isClusterScoped)) {
-            doubts.add("ClusterNetworkPolicy objects are not enforced on this node while "
-                    + PolicyAgent.OTHER_CONTROLLER + " runs");
-        }
-        troubles.addAll(doubts);
-        troubles.addAll(isEnforcing() ? names.problems() : List.of());
-        if (!handover.lastError().isEmpty()) {
-            troubles.add(handover.lastError());
-        }
-        Optional<String> obstacle = fault.isEmpty()
-                ? obstacle().or(() -> phase == Phase.WAITING ? Optional.of(summary()) : Optional.empty())
-                : Optional.of(fault);
-        return new PolicyStatus(
-                summary(),
-                obstacle.map(why -> PolicyStatus.OBSTACLE + why),
-                troubles,
-                doubts,
-                policies.size(),
-                phase == Phase.ENFORCING ? state.inUse().size() : 0,
-                errors.all().size(),
-                waiting,
-                new PolicyStatus.Counts(
-                        writer.changes(),
-                        writer.refusals(),
-                        writer.repairs() + preconditions.repairs(),
-                        faults,
-                        dropped,
-                        blocked,
-                        denied,
-                        names.counts()));
+    Phase phase() {
+        return phase;
     }
 
-    private String summary() {
-        return switch (phase) {
-            case WAITING -> "waiting for " + lists.missing(hadWork, needsNodes(), names.awaitsDnsService());
-            case IDLE -> "the cluster has none";
-            case OTHER ->
-                "enforced by " + PolicyAgent.OTHER_CONTROLLER + " of pod "
-                        + handover.other().map(NamespacedName::toString).orElse("");
-            case ENFORCING -> obstacle().isPresent() ? "not in force" : PolicyStatus.IN_FORCE;
-        };
+    /** All policies of the cluster. */
+    Set<NamespacedName> policies() {
+        return policies.keySet();
+    }
+
+    /** The policies that have rules in the kernel, from this agent or the previous one. */
+    Set<NamespacedName> policiesInForce() {
+        return isEnforcing() ? state.inUse() : inherited.policies();
+    }
+
+    /** What enforcement is waiting for. */
+    String missingInput() {
+        return lists.missing(hadWork, needsNodes(), names.awaitsDnsService());
+    }
+
+    PolicyStatusBuilder status() {
+        return new PolicyStatusBuilder(this, writer, handover, errors, preconditions);
     }
 
     @Override

@@ -85,8 +85,8 @@ final class PolicyLoop implements Runnable {
             attempt(this::sync);
             attempt(() -> enforcer.clusterPolicies().ifPresent(file::save));
             attempt(() -> admissions.process(enforcer));
-            attempt(() -> status.set(enforcer.status(
-                    fault, faults, admissions.count(), drops.total(), blocked.total(), blocked.denied())));
+            attempt(() -> status.set(enforcer.status()
+                    .build(fault, faults, admissions.count(), drops.total(), blocked.total(), blocked.denied())));
         }
         blocked.close();
         port.close();

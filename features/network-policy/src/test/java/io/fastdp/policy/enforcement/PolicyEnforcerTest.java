@@ -248,7 +248,7 @@ class PolicyEnforcerTest {
     }
 
     private PolicyStatus status() {
-        return enforcer.status("", 0, 0, Map.of(), Map.of(), Map.of());
+        return enforcer.status().build("", 0, 0, Map.of(), Map.of(), Map.of());
     }
 
     @Test
