@@ -1,4 +1,4 @@
-/** Unix domain sockets for calls from other processes on the same host. */
+/** Unix domain sockets for calls from other processes on the same host, and the kernel's tables of IP sockets. */
 @NullMarked
 package io.fastdp.base.socket;
 

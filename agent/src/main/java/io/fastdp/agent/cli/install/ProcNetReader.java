@@ -1,20 +1,19 @@
 package io.fastdp.agent.cli.install;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.socket.SocketTable;
 import io.fastdp.controller.addressing.RouteOverlap.HostRoute;
 import io.fastdp.ipam.address.Cidr;
+import java.io.IOException;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Reads a host's sockets, devices and routes from {@code /proc/net} for the installer's checks. Unlike netlink queries,
  * these files can also be read below the directory given by {@code --root}.
  */
 record ProcNetReader(InstallHost host) {
-    private static final String TCP_LISTEN = "0A";
-    private static final String UDP_UNCONNECTED = "07";
     private static final String HEX_ADDRESS = "\\p{XDigit}{8}";
 
     /** A TCP or UDP port. */
@@ -35,13 +34,17 @@ record ProcNetReader(InstallHost host) {
 
     /** Returns whether a server socket of IPv4 or IPv6 is bound to the port. */
     boolean isBound(Port port) {
-        String suffix = ":%04X".formatted(port.number());
-        String state = port.protocol().equals("tcp") ? TCP_LISTEN : UDP_UNCONNECTED;
-        return Stream.of("", "6")
-                .flatMap(family -> host.table("/proc/net/" + port.protocol() + family).stream())
-                .anyMatch(socket -> socket.size() > 3
-                        && socket.get(1).endsWith(suffix)
-                        && socket.get(3).equals(state));
+        boolean isTcp = port.protocol().equals("tcp");
+        try {
+            return (isTcp ? SocketTable.TCP : SocketTable.UDP)
+                    .read(
+                            host.path("/proc/net"),
+                            sockets -> sockets.filter(socket -> isTcp ? socket.isListening() : !socket.isConnected())
+                                    .map(SocketTable.Entry::localPort))
+                    .contains(port.number());
+        } catch (IOException e) {
+            return false; // The agent reports a port that is in use when it starts.
+        }
     }
 
     List<String> devices() {

@@ -3,6 +3,7 @@ package io.fastdp.multicast.snoop;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.base.Splitter;
+import io.fastdp.base.socket.SocketTable;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -85,12 +86,9 @@ public record ProcNet(Path directory) {
 
     /** Returns whether a UDP socket of either IP family is bound to a port. */
     public boolean hasUdpPort(int port) throws IOException {
-        String wanted = HexFormat.of().toHexDigits((short) port);
-        List<String> lines = new ArrayList<>(Files.readAllLines(directory.resolve("udp"), ISO_8859_1));
-        lines.addAll(ipv6Table("udp6"));
-        return lines.stream()
-                .map(COLUMNS::splitToList)
-                .anyMatch(columns -> columns.size() > 2 && columns.get(2).equalsIgnoreCase(wanted));
+        return SocketTable.UDP
+                .read(directory, sockets -> sockets.map(SocketTable.Entry::localPort))
+                .contains(port);
     }
 
     private List<String> ipv6Table(String name) throws IOException {
