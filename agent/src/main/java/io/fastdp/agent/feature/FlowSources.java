@@ -29,8 +29,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells the flow history where addresses are, and what the local containers are called. Thread-safe. */
+/**
+ * Supplies the flow history with facts from the rest of the agent: the node on which an address is, and the workload to
+ * which a local container belongs. Thread-safe.
+ */
 record FlowSources(LaunchConfig config, AgentCore node) {
+    /** The containers' IPv4 and IPv6 address ranges. */
     List<IpPrefix> networks() {
         return Ipv6Range.withDerived(
                         config.ipam().range().stream(), config.ipam().ipv6())
@@ -41,7 +45,11 @@ record FlowSources(LaunchConfig config, AgentCore node) {
         return node.forwarding().loop().state().endpoints();
     }
 
-    /** The MAC address of a bridge is the name of its peer. */
+    /**
+     * Finds the node of each address. An address that a node announces is on that node. Any other address of the
+     * network is assumed to be on the node that owns its range. An address belongs to a node's bridge if its MAC
+     * address equals that node's peer name.
+     */
     Map<InetAddress, Place> locate(Set<InetAddress> wanted) {
         PeerName self = node.host().rpc().self();
         Map<InetAddress, Place> places = new HashMap<>();
@@ -74,12 +82,18 @@ record FlowSources(LaunchConfig config, AgentCore node) {
                                 address,
                                 new Place(
                                         Optional.empty(),
-                                        Optional.of(config.identity().nickName())
-                                                .filter(any -> self.value() == mac.toLong())))));
+                                        self.value() == mac.toLong()
+                                                ? Optional.of(config.identity().nickName())
+                                                : Optional.empty()))));
         return places;
     }
 
-    /** Asks the API server or Docker. Returns empty if the container is gone. */
+    /**
+     * Looks up a container's workload at the API server, or its name at Docker. Blocks.
+     *
+     * @return empty if the container is gone
+     * @throws IOException if the lookup must be retried
+     */
     Optional<FlowEnd> find(Attachment container, Optional<ApiServerClient> api) throws IOException {
         Optional<PodRef> named = container.pod().filter(it -> !it.name().isEmpty());
         if (named.isPresent()) {
@@ -87,7 +101,7 @@ record FlowSources(LaunchConfig config, AgentCore node) {
             if (api.isEmpty()) {
                 return Optional.of(FlowEnd.container(ref.toString()));
             }
-            // The mirror of a static pod may come later than its container.
+            // The API server may list a static pod only after its container has started.
             return orRetry(
                     container,
                     api.get()
@@ -98,7 +112,8 @@ record FlowSources(LaunchConfig config, AgentCore node) {
         LocalInterface port = LocalInterface.of(container);
         Optional<Path> socket = config.docker().map(DockerOptions::api);
         if (port.ownName().isEmpty()) {
-            // A short job can start and end between two listings of the running containers.
+            // Ask for the name of the Docker endpoint, because a short job may never appear in a list of running
+            // containers.
             return orRetry(
                     container, DockerRuntime.nameOfEndpoint(socket, port.port()).map(FlowEnd::container));
         }
@@ -110,6 +125,9 @@ record FlowSources(LaunchConfig config, AgentCore node) {
         return name.or(port::ownName).map(FlowEnd::container);
     }
 
+    /**
+     * Returns the result of a lookup. If it is empty although the container is still attached, throws to cause a retry.
+     */
     private Optional<FlowEnd> orRetry(Attachment container, Optional<FlowEnd> found) throws IOException {
         if (found.isEmpty()
                 && node.attached().lastPublished().stream()

@@ -16,13 +16,13 @@ import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.flows.count.ConnectionCounters;
 import io.fastdp.flows.count.Interval;
 import io.fastdp.flows.count.Observation;
-import io.fastdp.flows.history.Flow;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowEnd.Kind;
 import io.fastdp.flows.history.FlowHistory;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.Gap;
 import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.history.RecordedFlow;
 import io.fastdp.flows.history.Tally;
 import io.fastdp.flows.naming.Attribution;
 import io.fastdp.flows.naming.Attribution.Named;
@@ -60,8 +60,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the kernel's connection counters, has their addresses named, and keeps the result in the node's history and its
- * file. Thread-safe. Its lock is held while it waits for the kernel, and briefly for other nodes.
+ * Records this node's flow history. It reads the kernel's connection counters, attributes their addresses to workloads,
+ * adds the results to the history, and saves the history in a file.
+ *
+ * <p>The kernel counts by address, and an address can pass from one container to another. So the counters are read
+ * periodically, and also soon after a container has released an address.
+ *
+ * <p>Thread-safe. The recorder holds its lock while it waits for the kernel, and while it briefly waits for other
+ * nodes.
  */
 public final class FlowRecorder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FlowRecorder.class);
@@ -69,16 +75,25 @@ public final class FlowRecorder implements AutoCloseable {
     private static final Duration SAVE_DELAY = Duration.ofMinutes(1);
     private static final Duration OPEN_CONNECTIONS_INTERVAL = Duration.ofHours(1);
 
-    /** A later response is used in the next round. */
+    /** How long to wait for other nodes or for the policies. Leases that arrive later are used in the next round. */
     private static final Duration RESPONSE_WAIT = Duration.ofMillis(500);
 
-    /** However often addresses change, reads take one part in this many of the time, apart from a burst. */
-    private static final int DUTY_CYCLE = 30;
+    /**
+     * Limits the time spent on reading the counters when addresses change often. Each read postpones the next one by
+     * this multiple of its own duration. After a quiet period, a short burst of reads is allowed.
+     */
+    private static final int READ_COST_FACTOR = 30;
 
-    /** A read must follow a release by more than the uncertainty of another node's times. */
+    /**
+     * The delay between the release of an address and the read that it triggers. The times in another node's leases are
+     * only known approximately, and the read must be clearly later than the release.
+     */
     private static final Duration READ_DELAY = Duration.ofMillis(200);
 
-    /** In this time, all nodes have usually learnt of a release and read their counters. */
+    /**
+     * How long a new container waits after the previous holder has released its address. By then, all nodes have
+     * usually learnt of the release and read their counters.
+     */
     private static final Duration REUSE_DELAY = Duration.ofMillis(600);
 
     private final Node node;
@@ -111,7 +126,13 @@ public final class FlowRecorder implements AutoCloseable {
             PeerRpc rpc,
             OpenProblems problems) {}
 
-    /** Precedes the leases and counters in the file, which are valid until the host boots. */
+    /**
+     * The header of the file's last part, which holds the leases and the counter baselines. That part is ignored after
+     * a reboot, which resets the monotonic clock and the kernel's counters.
+     *
+     * @param time when the file was written, on the monotonic clock
+     * @param leases the number of leases that follow
+     */
     private record Checkpoint(String bootId, long time, int leases) implements JsonRecord {}
 
     /** Loads the file and begins to follow the containers. Call this before the mesh starts, and before any attachment. */
@@ -142,6 +163,7 @@ public final class FlowRecorder implements AutoCloseable {
         node.rpc().register(LocalLeases.KIND, (requester, request) -> leases.changes(request, Interval.now()));
     }
 
+    /** Restores the state from the file's content, and returns the monotonic time at which it was saved. */
     private long restore(byte[] content) throws IOException {
         try (DataInputStream in = NodeHistory.open(content)) {
             NodeHistory saved = NodeHistory.read(in);
@@ -172,6 +194,7 @@ public final class FlowRecorder implements AutoCloseable {
         };
     }
 
+    /** @param knownUntil the last time at which the previous list of containers is known to have been correct */
     private void onAttached(List<Attachment> all, long knownUntil) {
         if (leases.update(all, new Interval(knownUntil, Interval.now()))) {
             onAddressReleased();
@@ -179,12 +202,15 @@ public final class FlowRecorder implements AutoCloseable {
         namer.update(all);
     }
 
-    /** Has the counters read soon, before the address's next holder adds to them. Does not block. */
+    /** Triggers a read of the counters, before the address's next holder adds connections to them. Does not block. */
     public void onAddressReleased() {
         loop.wake();
     }
 
-    /** Completes when a new container's connections can be distinguished from those of its address's previous holder. */
+    /**
+     * Delays a new container whose address was just released, so that its connections are not attributed to the
+     * previous holder. The result completes when the container may start.
+     */
     public CompletionStage<?> admit(Attachment container) {
         long wait = leases.releasedAt(container.addresses()) + REUSE_DELAY.toMillis() - Interval.now();
         return wait <= 0
@@ -192,7 +218,13 @@ public final class FlowRecorder implements AutoCloseable {
                 : new CompletableFuture<Boolean>().completeOnTimeout(true, wait, TimeUnit.MILLISECONDS);
     }
 
-    /** Starts the threads. The policies know the domain names of outside addresses. */
+    /**
+     * Starts the threads.
+     *
+     * @param directory looks up the workload of a container
+     * @param enforced the network policies, which know the domain names of addresses outside the network
+     * @param services whether an address belongs to a Kubernetes Service
+     */
     public void start(
             LeaseNamer.Directory directory, Optional<PolicyControl> enforced, Predicate<InetAddress> services) {
         policies = enforced;
@@ -202,27 +234,27 @@ public final class FlowRecorder implements AutoCloseable {
     }
 
     private void run() throws IOException, InterruptedException {
-        long settleAt = 0;
-        long scanAt = 0;
+        long nextUpdateAt = 0;
+        long nextRenewalAt = 0;
         long nextReadAt = 0;
         while (loop.nextRound()) {
             long start = Interval.now();
             read();
-            // The first read creates the tables, which takes much longer.
+            // The first read is not charged, because it creates the tables and so takes much longer than the others.
             nextReadAt = Math.max(nextReadAt, start - INTERVAL.toMillis())
-                    + (settleAt == 0 ? 0 : (Interval.now() - start) * DUTY_CYCLE);
+                    + (nextUpdateAt == 0 ? 0 : (Interval.now() - start) * READ_COST_FACTOR);
             nextReadAt = Math.min(nextReadAt, start + INTERVAL.toMillis());
-            if (start >= settleAt) {
-                settle();
-                store.saveWithin(settleAt == 0 ? Duration.ZERO : SAVE_DELAY);
-                settleAt = start + INTERVAL.toMillis();
+            if (start >= nextUpdateAt) {
+                updateHistory();
+                store.saveWithin(nextUpdateAt == 0 ? Duration.ZERO : SAVE_DELAY);
+                nextUpdateAt = start + INTERVAL.toMillis();
             }
-            if (start >= scanAt) {
-                scanAt = start + OPEN_CONNECTIONS_INTERVAL.toMillis();
+            if (start >= nextRenewalAt) {
+                nextRenewalAt = start + OPEN_CONNECTIONS_INTERVAL.toMillis();
                 renewOpenConnections();
             }
             loop.pause(Duration.ofMillis(nextReadAt - Interval.now()));
-            if (loop.awaitChange(Duration.ofMillis(settleAt - Interval.now()))) {
+            if (loop.awaitChange(Duration.ofMillis(nextUpdateAt - Interval.now()))) {
                 loop.pause(READ_DELAY);
             }
         }
@@ -253,7 +285,10 @@ public final class FlowRecorder implements AutoCloseable {
         failure = Optional.empty();
     }
 
-    /** Keeps the rows of connections that last for weeks. It adds none, since an entry may be that of an earlier holder. */
+    /**
+     * Keeps the rows of connections that are still open from expiring, because the kernel counts a connection only when
+     * it begins. This never adds a row: a conntrack entry may belong to an earlier holder of the address.
+     */
     private void renewOpenConnections() {
         Set<InetAddress> local = leases.all().stream().map(Lease::address).collect(Collectors.toSet());
         var unused = new ConntrackReader(node.kernel())
@@ -271,10 +306,13 @@ public final class FlowRecorder implements AutoCloseable {
                 });
     }
 
-    private synchronized void settle() {
-        add(attribution.settle(false));
+    /**
+     * Moves the observations whose ends are known into the history, asking other nodes for their leases if necessary.
+     */
+    private synchronized void updateHistory() {
+        add(attribution.takeAttributed(false));
         awaitBriefly(attribution.refresh());
-        add(attribution.settle(loop.isStopped()));
+        add(attribution.takeAttributed(loop.isStopped()));
         history.expire(Instant.now());
         rows = history.size();
     }
@@ -288,7 +326,7 @@ public final class FlowRecorder implements AutoCloseable {
             FlowEnd destination =
                     name == null ? each.destination() : FlowEnd.at(Kind.OUTSIDE, name, connection.destination());
             history.add(new FlowRow(
-                    new Flow(each.source(), destination, new Port(connection.protocol(), connection.port())),
+                    new RecordedFlow(each.source(), destination, new Port(connection.protocol(), connection.port())),
                     seen.isBlocked(),
                     each.seenBy(),
                     Tally.of(
@@ -298,7 +336,10 @@ public final class FlowRecorder implements AutoCloseable {
         }
     }
 
-    /** Without policies there are no names, and a query would start the watch of all pods. */
+    /**
+     * Returns the domain names of the destinations outside the network. Only policies learn such names. In a cluster
+     * without policies they are not queried, because a query makes the agent watch all pods.
+     */
     private Map<AttemptedConnection, String> domainNames(List<Named> all) {
         List<AttemptedConnection> outgoing = all.stream()
                 .filter(each -> each.destination().kind() == Kind.OUTSIDE)
@@ -326,7 +367,7 @@ public final class FlowRecorder implements AutoCloseable {
         }
     }
 
-    /** Returns the history up to this moment. */
+    /** Reads the counters once more, and returns a copy of the history. */
     public synchronized NodeHistory current() {
         if (!loop.isStopped()) {
             catchUp();
@@ -341,16 +382,16 @@ public final class FlowRecorder implements AutoCloseable {
             LOG.debug("Unable to read the connection counters", e);
             failure = Optional.of(String.valueOf(e.getMessage()));
         }
-        settle();
+        updateHistory();
     }
 
-    /** @param ofPending what the connections that have no names yet are to the reader */
-    private NodeHistory copy(Gap ofPending) {
+    /** @param pendingAs the gap as which the copy reports the connections that have not been attributed yet */
+    private NodeHistory copy(Gap pendingAs) {
         Instant now = Instant.now();
         Map<String, Tally> gaps = history.gaps();
         long pending = attribution.pendingConnections();
         if (pending > 0) {
-            gaps.merge(ofPending.code(), Tally.of(pending, now, now), Tally::plus);
+            gaps.merge(pendingAs.code(), Tally.of(pending, now, now), Tally::plus);
         }
         failure.ifPresent(any -> gaps.put(Gap.FAILING.code(), Tally.of(0, lastRead.orElse(now), now)));
         return new NodeHistory(
@@ -366,13 +407,13 @@ public final class FlowRecorder implements AutoCloseable {
         return new FlowHistoryReport(rows, missed.get(), failure);
     }
 
-    /** Saves the history. The kernel goes on counting for the next agent. */
+    /** Saves the history. The kernel keeps counting, and the next agent reads those counts. */
     @Override
     public void close() {
         namer.close();
         loop.stopAndJoin(RESPONSE_WAIT);
         synchronized (this) {
-            settle();
+            updateHistory();
             counters.close();
         }
         store.saveWithin(Duration.ZERO);

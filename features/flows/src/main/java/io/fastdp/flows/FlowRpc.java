@@ -28,7 +28,7 @@ public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> 
     public static final RpcKind<Request, Part> KIND =
             RpcKind.of("flows", RpcKind.Access.WITH_PASSWORD, Request.class, Part.class);
 
-    /** The refusal of an agent without the flag. */
+    /** The reason with which an agent that records no flows refuses the request. */
     public static final String OFF = "it records no flows: start its agent with --flows (FLOWS=1)";
 
     private static final int PART_BYTES = 180_000;
@@ -43,12 +43,15 @@ public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> 
             .build();
 
     /**
-     * Without an id, has the node make a copy of the rows that involve any of the namespaces, or of all rows. With the id of a
-     * copy, asks for its part at an offset.
+     * With an empty id, asks the node to copy the rows that involve any of the namespaces, or all rows if there are no
+     * namespaces. With the id of such a copy, asks for its chunk at an offset.
      */
     public record Request(List<String> namespaces, String id, int offset) implements JsonRecord {}
 
-    /** The answer to the first request has no data, because all nodes get that request at once. The data is in Base64. */
+    /**
+     * A chunk of a copy in Base64, with the copy's id and total size. The response to the first request has no data,
+     * because all nodes answer that request at the same time.
+     */
     public record Part(String id, int size, boolean hasPassword, String data) implements JsonRecord {}
 
     public FlowRpc(Supplier<NodeHistory> history, boolean hasPassword) {

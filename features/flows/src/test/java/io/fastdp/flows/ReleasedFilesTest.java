@@ -3,10 +3,10 @@ package io.fastdp.flows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.file.StateFile;
-import io.fastdp.flows.history.Flow;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.history.RecordedFlow;
 import io.fastdp.flows.history.Tally;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.explain.Port;
@@ -32,7 +32,7 @@ class ReleasedFilesTest {
         assertThat(read.header().networks()).containsExactly(IpPrefix.parse("10.32.0.0/12"));
         assertThat(read.rows())
                 .containsExactly(new FlowRow(
-                        new Flow(FlowEnd.container("web"), FlowEnd.container("db"), new Port(6, 80)),
+                        new RecordedFlow(FlowEnd.container("web"), FlowEnd.container("db"), new Port(6, 80)),
                         false,
                         FlowRow.SeenBy.BOTH,
                         Tally.of(4, Instant.parse("2027-01-04T16:41:27Z"), Instant.parse("2027-01-04T16:41:31Z"))));

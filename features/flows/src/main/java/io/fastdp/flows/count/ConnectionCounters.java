@@ -43,11 +43,11 @@ public final class ConnectionCounters implements Closeable {
     private final Table untracked;
 
     /**
-     * What a read has not counted.
+     * How complete the counts of one read are.
      *
-     * @param missed the connections for which the sets had no room
+     * @param missed the connections that were not counted, because a set was full or their source was over its limit
      * @param isContinuous whether the kernel has kept all counts since the previous read
-     * @param onlyTcp whether bridged packets bypass conntrack
+     * @param onlyTcp whether bridged packets bypass conntrack, so that only their TCP connections are counted
      */
     public record Coverage(long missed, boolean isContinuous, boolean onlyTcp) {}
 
@@ -59,7 +59,7 @@ public final class ConnectionCounters implements Closeable {
         untracked = new Table(NftFamily.BRIDGE);
     }
 
-    /** Passes on the connections since the previous read, and repairs the tables. */
+    /** Reports the connections that have begun since the previous read, and creates or repairs the tables. */
     public Coverage poll(Consumer<Observation> sink) throws IOException {
         Set<IpVersion> bypassing = Sysctl.withoutBridgeNetfilter();
         bypassing.removeIf(
@@ -87,7 +87,7 @@ public final class ConnectionCounters implements Closeable {
         }
     }
 
-    /** Saves the values that have been passed on, so that the next agent counts what happens in between. */
+    /** Saves the baselines, so that the next agent can report the connections that begin while no agent runs. */
     public void write(DataOutput out) throws IOException {
         for (Table each : List.of(tracked, untracked)) {
             out.writeLong(each.lastDump);
@@ -108,7 +108,7 @@ public final class ConnectionCounters implements Closeable {
         }
     }
 
-    /** The tables stay, and go on counting. */
+    /** Leaves the tables in the kernel, where they keep counting. */
     @Override
     public void close() {
         tracked.table.close();
@@ -121,7 +121,9 @@ public final class ConnectionCounters implements Closeable {
         private final Map<Zone, CounterBaseline> baselines =
                 Maps.toMap(List.of(Zone.values()), zone -> new CounterBaseline());
 
-        /** 0 while the baselines belong to no table. */
+        /**
+         * When the previous dump began, or when the table was created. It is 0 while there is no table with a baseline.
+         */
         private long lastDump;
 
         private long missed;
@@ -131,7 +133,10 @@ public final class ConnectionCounters implements Closeable {
             table = new ManagedTable(kernel, AgentTable.FLOWS, family);
         }
 
-        /** Returns the new misses, or empty if there is no table to which the baselines belong. */
+        /**
+         * Reports the new connections. Returns how many were missed, or empty if the table is absent or has no
+         * baseline.
+         */
         private OptionalLong poll(Consumer<Observation> sink) throws IOException {
             Long total = lastDump == 0 ? null : table.packets().get(CountingRules.MISSED);
             if (total == null) {

@@ -18,47 +18,73 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The values of one pair of sets that have been passed on, from which the next differences follow. Not thread-safe. */
+/**
+ * The previous counter values of one zone's sets, from which deltas are computed. Not thread-safe.
+ *
+ * <p>The kernel counts each new connection in the set <i>tried</i> before the packet filters, and in the set
+ * <i>passed</i> after them. A connection that was counted only in the first set was blocked. All times are in
+ * milliseconds of the monotonic clock.
+ */
 final class CounterBaseline {
-    /** The kernel's timeouts count in ticks of up to 10 ms. */
+    /** The resolution of the kernel's timeouts in milliseconds, at its coarsest. */
     private static final long TICK = 10;
 
     private static final long TIMEOUT = CountingRules.TIMEOUT.toMillis();
 
-    private final Map<FieldValue, Seen> seen = new HashMap<>();
+    private final Map<FieldValue, Previous> previous = new HashMap<>();
 
-    /** @param readAt no packet from before this time is still to be passed on */
-    private record Seen(long tried, long passed, long lastPacket, long readAt) {}
+    /**
+     * What has been reported for one key.
+     *
+     * @param tried the counter in the set of tried connections
+     * @param passed how many connections have been reported as allowed
+     * @param lastPacket the latest possible time of the last packet that was counted
+     * @param readAt all packets before this time have been reported
+     */
+    private record Previous(long tried, long passed, long lastPacket, long readAt) {}
 
-    /** An element with the period in which the kernel has read it. */
+    /** A set element, and the interval within which it was read from the kernel. */
     record Reading(CountedElement element, Interval at) {
+        /**
+         * When the last packet arrived. Each packet restarts the element's timeout, so the remaining time gives its
+         * age.
+         */
         Interval lastPacket() {
             long age = TIMEOUT - element.expiresIn().toMillis();
             return new Interval(at.start() - age - TICK, at.end() - Math.max(0, age - TICK));
         }
     }
 
-    /** Looks a key up in the set of passed connections. A dump could skip it, and it would then look blocked. */
+    /**
+     * Looks up one key in the set of passed connections. That set is not dumped, because a dump can skip an element
+     * while the set changes, and the connection would then appear to be blocked.
+     */
     interface PassedLookup {
         Optional<Reading> find(FieldValue key) throws IOException;
     }
 
-    /** Passes on what is new in an element of the set of tried connections, whose previous dump began at {@code lastDump}. */
+    /**
+     * Reports the connections that an element has counted since the previous dump, and updates its baseline.
+     *
+     * @param tried an element of the set of tried connections
+     * @param lastDump when the previous dump of that set began
+     * @param sink receives at most one observation of allowed connections, and one of blocked connections
+     */
     void advance(Reading tried, long lastDump, PassedLookup lookup, Consumer<Observation> sink) throws IOException {
         FieldValue key = tried.element().key();
         long packets = tried.element().packets();
         Interval last = tried.lastPacket();
-        Seen before = seen.get(key);
+        Previous before = previous.get(key);
         if (before == null
                 || packets < before.tried()
                 || (packets == before.tried() && last.start() > before.lastPacket() + TIMEOUT / 2)) {
-            before = new Seen(0, 0, last.end(), lastDump); // The element is new, or was removed and has returned.
+            before = new Previous(0, 0, last.end(), lastDump); // The element is new, or it expired and was added again.
         }
         long attempts = packets - before.tried();
         if (attempts <= 0) {
-            seen.put(
+            previous.put(
                     key,
-                    new Seen(
+                    new Previous(
                             packets,
                             before.passed(),
                             before.lastPacket(),
@@ -67,10 +93,13 @@ final class CounterBaseline {
         }
         Optional<Reading> passed = lookup.find(key);
         long total = passed.map(it -> it.element().packets()).orElse(0L);
-        long known = total < before.passed() ? 0 : before.passed();
-        // The lookup comes later than the dump, so it may include connections that belong to the next one.
-        long allowed = Math.min(attempts, total - known);
-        seen.put(key, new Seen(packets, known + allowed, last.end(), tried.at().start()));
+        long passedBefore = total < before.passed() ? 0 : before.passed();
+        // The lookup happens after the dump, so it may include newer connections. The next dump will report those.
+        long allowed = Math.min(attempts, total - passedBefore);
+        previous.put(
+                key,
+                new Previous(
+                        packets, passedBefore + allowed, last.end(), tried.at().start()));
         Interval all = attempts == 1 ? last : new Interval(Math.min(before.readAt(), last.start()), last.end());
         if (allowed > 0) {
             Interval lastPassed = passed.orElseThrow().lastPacket();
@@ -82,16 +111,16 @@ final class CounterBaseline {
         }
     }
 
-    /** Forgets the elements that the dump at this time lacked, and that have expired. */
+    /** Forgets the elements that have timed out and were missing from the dump that began at this time. */
     void expire(long dump) {
-        seen.values().removeIf(each -> each.readAt() < dump && each.lastPacket() + TIMEOUT < dump);
+        previous.values().removeIf(each -> each.readAt() < dump && each.lastPacket() + TIMEOUT < dump);
     }
 
-    /** The sources that have at least this many keys. */
+    /** Returns the source addresses that occur in at least this many keys. */
     Stream<InetAddress> sourcesWith(int keys) {
-        return seen.size() < keys
+        return previous.size() < keys
                 ? Stream.empty()
-                : seen.keySet().stream()
+                : previous.keySet().stream()
                         .map(key -> connection(key).source())
                         .collect(ImmutableMultiset.toImmutableMultiset())
                         .entrySet()
@@ -100,7 +129,7 @@ final class CounterBaseline {
                         .map(Multiset.Entry::getElement);
     }
 
-    /** The protocol and the port are each padded to four octets. */
+    /** Decodes a key: two addresses, the protocol and the port. The last two are each padded to four octets. */
     private static AttemptedConnection connection(FieldValue key) {
         byte[] octets = key.octets();
         int length = (octets.length - 2 * Integer.BYTES) / 2;
@@ -116,15 +145,15 @@ final class CounterBaseline {
     }
 
     void clear() {
-        seen.clear();
+        previous.clear();
     }
 
     void write(DataOutput out) throws IOException {
-        out.writeInt(seen.size());
-        for (Map.Entry<FieldValue, Seen> each : seen.entrySet()) {
+        out.writeInt(previous.size());
+        for (Map.Entry<FieldValue, Previous> each : previous.entrySet()) {
             out.writeByte(each.getKey().length());
             out.write(each.getKey().octets());
-            Seen value = each.getValue();
+            Previous value = each.getValue();
             for (long number : new long[] {value.tried(), value.passed(), value.lastPacket(), value.readAt()}) {
                 out.writeLong(number);
             }
@@ -135,7 +164,7 @@ final class CounterBaseline {
         for (int left = in.readInt(); left > 0; left--) {
             byte[] key = new byte[in.readUnsignedByte()];
             in.readFully(key);
-            seen.put(FieldValue.of(key), new Seen(in.readLong(), in.readLong(), in.readLong(), in.readLong()));
+            previous.put(FieldValue.of(key), new Previous(in.readLong(), in.readLong(), in.readLong(), in.readLong()));
         }
     }
 }

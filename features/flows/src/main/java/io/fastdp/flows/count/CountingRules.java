@@ -30,13 +30,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The rules of the tables {@code fastdp-flows}, which count the first packet of each connection and drop nothing. A key
- * consists of source, destination, protocol and port. Pure.
+ * The rules of the tables {@code fastdp-flows}, which count the first packet of each connection and drop nothing. Pure.
+ *
+ * <p>A connection is counted in a set <i>tried</i> before the packet filters, and in a set <i>passed</i> after them. The
+ * sets' key consists of source, destination, protocol and port. Each {@link Zone} has its own pair of sets.
  *
  * <pre>
  * chain forward         a connection's first packet → goto tried; this chain precedes the filters
- * chain postrouting     the rules of passed; as a NAT chain, it gets only first packets, and costs the others nothing
- * chain input           a first packet → goto both, because every tunnel packet would pay for a second chain
+ * chain postrouting     the same rules as passed; it is a NAT chain, so it sees only first packets
+ * chain input           a first packet → goto both; a second chain at this hook would slow every tunnel packet
+ * chain both            jump tried; goto passed
  * chain tried           multicast, or TCP other than SYN → accept; goto tried-ZONE
  * chain tried-ZONE      a new key → jump admit-ZONE; count it in the set tried-ZONE; if that is full, count a miss
  * chain admit-ZONE      the source is within its quota and its rate → return; count a miss and accept
@@ -49,7 +52,10 @@ import java.util.stream.Stream;
  * @param overQuota the sources that may add no further keys
  */
 record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> overQuota) {
-    /** An element that expires and returns between two reads may be undercounted, so this is no usual period of a job. */
+    /**
+     * How long an element stays after its last packet. An element that expires and is added again between two reads may
+     * be undercounted, so this value avoids the usual periods of scheduled jobs.
+     */
     static final Duration TIMEOUT = Duration.ofMinutes(11);
 
     static final String MISSED = "missed";
@@ -60,7 +66,10 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     private static final int SYN = 2;
     private static final int ACK = 16;
 
-    /** Sources outside the containers' ranges have sets of their own, so that they cannot crowd out the containers. */
+    /**
+     * A class of source addresses: inside or outside the containers' ranges, and IPv4 or IPv6. Each has its own sets,
+     * so that outside sources cannot fill those of the containers.
+     */
     enum Zone {
         INNER4(IpVersion.IPV4, true),
         INNER6(IpVersion.IPV6, true),
@@ -83,7 +92,7 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
             return isInner ? 16_384 : 4096;
         }
 
-        /** The number of keys from which on a source is over its quota. */
+        /** A source with this many keys may add no further ones. */
         int quota() {
             return size() / 4;
         }
@@ -110,7 +119,10 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
         }
     }
 
-    /** The table of the family {@code inet}. IPVS forwards through the output hook, whose chain other hosts are spared. */
+    /**
+     * The table of the family {@code inet}, for packets that conntrack sees. IPVS forwards packets through the output
+     * hook, so a host with IPVS services gets a chain there too.
+     */
     TableContent tracked(boolean hasIpvs) {
         TableContent table = counting(List.of(Zone.values()), NftFamily.INET)
                 .chain(NftChain.of(TRIED), selectZone(TRIED))
@@ -133,7 +145,7 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     /** The source address alone selects the zone, because the hooks output and postrouting may lack an incoming device. */
     private List<NftRule> selectZone(String stage) {
         List<NftRule> rules = new ArrayList<>();
-        // The commonest case skips some rules and a chain.
+        // A TCP connection from a container is the commonest case, so it skips the exclusions and one chain.
         networks.forEach(each ->
                 rules.add(opensTcp(of(Zone.of(each), NftFamily.INET).sourceIn(each))
                         .goTo(Zone.of(each).withPort(stage))));
@@ -152,7 +164,10 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
         return rules;
     }
 
-    /** The table of the family {@code bridge}, for packets that bypass conntrack. Only TCP marks its first packet itself. */
+    /**
+     * The table of the family {@code bridge}, for packets that bypass conntrack. It counts only TCP, whose first packet
+     * can be recognized without conntrack.
+     */
     TableContent untracked(Set<IpVersion> versions) {
         List<Zone> zones = List.of(Zone.INNER4, Zone.INNER6);
         TableContent table = counting(zones, NftFamily.BRIDGE);
@@ -170,7 +185,10 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
         return table.chain(HookPriority.FLOWS_ON_BRIDGE.chain(NftHook.FORWARD), List.of(opens));
     }
 
-    /** Conntrack also picks up TCP connections in mid-stream, in either direction. */
+    /**
+     * Skips broadcast, multicast, and TCP packets other than SYN. Conntrack also creates entries for TCP connections
+     * that it first sees in mid-stream, and their direction may be reversed.
+     */
     private static List<NftRule> exclusions() {
         return List.of(
                 NftRule.builder()
@@ -188,7 +206,8 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                         NftChain.of(BOTH),
                         List.of(NftRule.builder().jump(TRIED), NftRule.builder().goTo(PASSED)));
         for (Zone zone : zones) {
-            // A key that found no room in the second set would look blocked.
+            // The set of passed connections is larger, because a key that did not fit into it would appear to be
+            // blocked.
             table.set(zone.tried(), (to, set) -> to.addExpiringSet(set, TIMEOUT, zone.size()))
                     .set(zone.passed(), (to, set) -> to.addExpiringSet(set, TIMEOUT, 2 * zone.size()));
             addAdmission(zone, family, table);
@@ -235,12 +254,18 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                 NftRule.builder().count(MISSED).accept());
     }
 
-    /** {@code ct state new} would also match every further datagram until a reply comes. */
+    /**
+     * Matches the first packet of a connection. {@code ct state new} would also match every further datagram until a
+     * reply comes.
+     */
     private static NftRule.Builder firstPacket() {
         return NftRule.builder().hasNoBit(PacketField.CONNECTION_STATUS, FieldValue.u32(TrackedConnection.CONFIRMED));
     }
 
-    /** A connection that a conntrack helper has translated skips the NAT chains, so it would look blocked. */
+    /**
+     * Like {@link #firstPacket}, but without the connections that a conntrack helper has translated. These skip the NAT
+     * chain that counts passed connections, so they would appear to be blocked.
+     */
     private static NftRule.Builder firstPacketBeforeNat() {
         return NftRule.builder()
                 .hasNoBit(

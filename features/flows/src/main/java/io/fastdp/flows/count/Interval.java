@@ -10,7 +10,7 @@ public record Interval(long start, long end) implements JsonRecord {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    /** The time of day of a monotonic time. */
+    /** Converts a time of the monotonic clock to wall-clock time. */
     public static Instant toInstant(long time) {
         return Instant.now().minusMillis(now() - time);
     }

@@ -3,10 +3,10 @@ package io.fastdp.flows.count;
 import io.fastdp.policy.AttemptedConnection;
 
 /**
- * The connections with one key and outcome that the kernel has counted between two reads. Immutable.
+ * The connections with the same addresses, port and outcome that the kernel has counted between two reads. Immutable.
  *
- * @param count 0 for a connection that is only known to be still open
- * @param all contains the beginnings of all of them
- * @param last contains the beginning of the last one
+ * @param count the number of connections; 0 reports that an older connection is still open
+ * @param all an interval within which all of these connections began
+ * @param last an interval within which the last of them began
  */
 public record Observation(AttemptedConnection connection, boolean isBlocked, long count, Interval all, Interval last) {}

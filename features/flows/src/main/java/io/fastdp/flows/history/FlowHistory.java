@@ -8,21 +8,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The rows of one node. When it is full, the source with the most rows loses its oldest. Not thread-safe. */
+/**
+ * The flow history of one node. When it is full, the oldest row of the source with the most rows is evicted. Not
+ * thread-safe.
+ */
 public final class FlowHistory {
     public static final int MAX_ROWS = 20_000;
 
     /** How long a row stays after its last connection. */
     public static final Duration RETENTION = Duration.ofDays(7);
 
-    /** A row whose ends are larger counts as several. */
+    /**
+     * A row counts once more towards {@link #MAX_ROWS} for each multiple of this in the {@link FlowEnd#size} of its
+     * ends.
+     */
     private static final int ROW_SIZE = 2000;
 
     private final FairTable<String, Key, Tally> rows = new FairTable<>(MAX_ROWS);
     private final Map<String, Tally> gaps = new TreeMap<>();
     private Instant from;
 
-    private record Key(Flow flow, boolean isBlocked, FlowRow.SeenBy seenBy) {}
+    private record Key(RecordedFlow flow, boolean isBlocked, FlowRow.SeenBy seenBy) {}
 
     public FlowHistory(Instant from) {
         this.from = from;
@@ -37,7 +43,8 @@ public final class FlowHistory {
     /** Adds connections to their row. A count of 0 only keeps an existing row from expiring. */
     public void add(FlowRow row) {
         FlowEnd source = row.flow().source();
-        // Addresses are free to choose, so all outside clients share one part, and so do all unknown ones.
+        // A sender can forge any number of addresses. So all outside clients count as one source for eviction, and so
+        // do all unknown ones.
         String owner = (source.address().isPresent() ? source.kind().name() : source.toString()).intern();
         Key key = new Key(row.flow(), row.isBlocked(), row.seenBy());
         Tally sum = rows.remove(owner, key).map(row.tally()::plus).orElse(row.tally());
@@ -63,7 +70,7 @@ public final class FlowHistory {
                 .forEach(each -> rows.remove(each.owner(), each.key()));
     }
 
-    /** How many of {@link #MAX_ROWS} are taken. */
+    /** The number of rows, in which a large row counts several times. */
     public int size() {
         return rows.weight();
     }

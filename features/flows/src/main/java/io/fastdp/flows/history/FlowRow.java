@@ -1,10 +1,13 @@
 package io.fastdp.flows.history;
 
-/** The connections of one flow that had the same outcome. A blocked connection counts with each retransmission. Immutable. */
-public record FlowRow(Flow flow, boolean isBlocked, SeenBy seenBy, Tally tally) {
-    /** Whose node has counted. The order is part of the format. */
+/**
+ * The connections of one flow that had the same outcome. Each retransmission of a blocked connection's first packet
+ * counts as a connection. Immutable.
+ */
+public record FlowRow(RecordedFlow flow, boolean isBlocked, SeenBy seenBy, Tally tally) {
+    /** Which end's node has counted the connections. The order of the constants is part of the stored format. */
     public enum SeenBy {
-        /** Also a node that only forwards the connection. */
+        /** The sender's node, or a node that only forwards the connections. */
         SENDER,
         RECEIVER,
         BOTH

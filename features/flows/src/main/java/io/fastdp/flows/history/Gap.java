@@ -4,7 +4,7 @@ import com.google.common.base.Ascii;
 import io.fastdp.base.log.LogMessageFormatter;
 import java.util.stream.Stream;
 
-/** The kinds of things that a history lacks. Their codes are part of the format. */
+/** The reasons why a history can be incomplete. Their codes are part of the stored format. */
 public enum Gap {
     MISSED("%d connections, because their source tried too many destinations, or the kernel's table was full"),
     EVICTED("%d rows of the source with the most rows, because the history was full"),
@@ -25,7 +25,7 @@ public enum Gap {
         return Ascii.toLowerCase(name()).replace('_', '-');
     }
 
-    /** Says what is missing. A later release's code stands for itself. */
+    /** Describes a gap for the operator. An unknown code, which a later release may send, is shown as it is. */
     public static String describe(String code, long count) {
         return Stream.of(values())
                 .filter(each -> each.code().equals(code))

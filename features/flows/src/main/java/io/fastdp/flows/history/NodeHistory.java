@@ -35,7 +35,8 @@ import java.util.zip.InflaterInputStream;
 /**
  * A copy of one node's history, with its binary format (docs/develop/protocol.md). Immutable.
  *
- * @param workloads all that the node knows, including those without rows, which a suggested selector must not match
+ * @param workloads all workloads that the node knows. Those without rows are included, so that a suggested policy does
+ *     not select them by accident.
  */
 public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> rows) {
     private static final int VERSION = 1;
@@ -44,10 +45,10 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
     private static final int MAX_INFLATED_BYTES = 48 << 20;
 
     /**
-     * What the rows cover.
+     * The period and the networks that the rows cover.
      *
      * @param networks the containers' address ranges
-     * @param gaps by the code of a {@link Gap}
+     * @param gaps what the rows lack, by the code of its {@link Gap}
      */
     public record Header(Instant from, Instant until, List<IpPrefix> networks, Map<String, Tally> gaps)
             implements JsonRecord {}
@@ -103,7 +104,7 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
         out.writeInt((int) row.tally().last());
     }
 
-    /** Opens encoded bytes for {@link #read}, after which the trailer follows. */
+    /** Returns a stream of the decompressed bytes. {@link #read} consumes the history, and leaves the trailer in it. */
     public static DataInputStream open(byte[] encoded) {
         return new DataInputStream(new BufferedInputStream(
                 ByteStreams.limit(new InflaterInputStream(new ByteArrayInputStream(encoded)), MAX_INFLATED_BYTES)));
@@ -132,7 +133,7 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
             }
             List<FlowRow> rows = new ArrayList<>();
             for (int left = Objects.checkIndex(in.readInt(), FlowHistory.MAX_ROWS + 1); left > 0; left--) {
-                Flow flow = new Flow(
+                RecordedFlow flow = new RecordedFlow(
                         ends.get(in.readUnsignedShort()),
                         ends.get(in.readUnsignedShort()),
                         new Port(in.readUnsignedByte(), in.readUnsignedShort()));

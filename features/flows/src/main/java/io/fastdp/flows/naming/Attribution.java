@@ -23,12 +23,19 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps observations until the holders of both addresses are certain, or until they count as unknown. Not thread-safe. */
+/**
+ * Attributes observed connections to the workloads that held their addresses at the time. An observation stays pending
+ * until the leases of both ends are certain. After {@link #MAX_WAIT}, an uncertain end counts as unknown. Not
+ * thread-safe.
+ */
 public final class Attribution {
-    /** As long as another node's agent may be down for an upgrade. */
+    /** How long an observation stays pending. It covers the time for which an upgrade stops another node's agent. */
     static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
-    /** Shorter than that, so that a dead node's lease does not make an address unknown that has moved. */
+    /**
+     * How long another node's leases are kept without its confirmation. It is shorter than {@link #MAX_WAIT}, so that
+     * the leases of a dead node are gone before an address that has moved from there would count as unknown.
+     */
     private static final Duration COPY_LIFETIME = Duration.ofMinutes(4);
 
     private static final int MAX_PENDING = 32_768;
@@ -41,7 +48,7 @@ public final class Attribution {
     private final Set<PeerName> outdated = new HashSet<>();
     private List<Waiting> pending = new ArrayList<>();
 
-    /** Finds the present places of addresses. Those outside the network are left out. */
+    /** Finds out where addresses are now. The result omits those outside the network. */
     public interface Addresses {
         Map<InetAddress, Place> locate(Set<InetAddress> wanted);
     }
@@ -49,17 +56,17 @@ public final class Attribution {
     /**
      * Where an address is.
      *
-     * @param node the other node that announces it, or else the one that owns its range
-     * @param bridgeOf the name of the node whose bridge has it
+     * @param node the remote node that announces the address, or else the one that owns its range; empty for this node
+     * @param bridgeOf the name of a node, if the address is that of its bridge
      */
     public record Place(Optional<PeerName> node, Optional<String> bridgeOf) {}
 
-    /** An observation with its ends. */
+    /** An observation whose source and destination have been attributed. */
     public record Named(Observation observation, FlowEnd source, FlowEnd destination, FlowRow.SeenBy seenBy) {}
 
     private record Waiting(Observation observation, long since) {}
 
-    /** @param node absent for this one */
+    /** A lease and its node, which is empty for this node. */
     private record Located(Lease lease, Optional<PeerName> node) {}
 
     public Attribution(Addresses addresses, LocalLeases local, RemoteLeases.Transport transport, LongSupplier clock) {
@@ -77,7 +84,7 @@ public final class Attribution {
         return pending.stream().mapToLong(each -> each.observation().count()).sum();
     }
 
-    /** Asks the nodes for which the last {@link #settle} had to wait. */
+    /** Fetches the leases of the nodes whose copies were too old in the last {@link #takeAttributed}. */
     public CompletableFuture<?> refresh() {
         return CompletableFuture.allOf(outdated.stream()
                 .map(node -> remote.computeIfAbsent(node, it -> new RemoteLeases(it, transport, clock))
@@ -85,8 +92,12 @@ public final class Attribution {
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** Removes and returns the observations that can be named, or all of them if the agent is stopping. */
-    public List<Named> settle(boolean isStopping) {
+    /**
+     * Removes and returns the observations whose ends are certain, and those that cannot wait any longer.
+     *
+     * @param isStopping whether the agent is stopping, so that no observation can wait
+     */
+    public List<Named> takeAttributed(boolean isStopping) {
         long now = clock.getAsLong();
         remote.values().removeIf(each -> each.isOlderThan(now - COPY_LIFETIME.toMillis()));
         outdated.clear();
@@ -150,7 +161,7 @@ public final class Attribution {
                     .toList();
         }
 
-        /** Returns empty if the answer may still change. */
+        /** Returns who held the address during the observation, or empty if the answer may still change. */
         private Optional<FlowEnd> holder(InetAddress address, Observation seen) {
             List<Located> found = during(address, seen.all());
             Optional<Place> place = Optional.ofNullable(places.get(address));

@@ -8,18 +8,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The period in which one container had an address. Immutable.
+ * A record that one container held an IP address for a period. Immutable.
  *
- * @param id unique on its node
- * @param version grows with every change of any lease of the node
- * @param period in the node's own time; it ends at {@link #OPEN} while the container has the address
+ * @param id unique among the leases of its node
+ * @param version the node's change counter at the last change of this lease
+ * @param period on the node's monotonic clock; it ends at {@link #OPEN} while the container has the address
  * @param container identifies the attachment across restarts of the agent
- * @param holder absent until the container has been looked up
+ * @param holder the container's workload or name; absent until it has been looked up
  */
 public record Lease(
         long id, long version, InetAddress address, Interval period, String container, Optional<FlowEnd> holder)
         implements JsonRecord {
-    /** Later than any time, and exact in JSON. */
+    /** The end of a lease that has not ended. It is later than any real time, and a JSON number holds it exactly. */
     static final long OPEN = 1L << 52;
 
     /** How long a lease is kept after its end. It exceeds the time for which the kernel keeps counts. */

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up each attached container at once, because a job's pod may be gone in seconds. It has a thread of its own, so
- * that an outage of the API server or of Docker delays no read of the counters. Thread-safe.
+ * Sets the holder of each local lease, by asking the container platform. It asks as soon as a container is attached,
+ * because a job's pod may be gone in seconds. It has a thread of its own, so that an outage of the API server or of
+ * Docker does not delay the reading of the counters. Thread-safe.
  */
 public final class LeaseNamer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseNamer.class);
@@ -30,7 +31,7 @@ public final class LeaseNamer implements AutoCloseable {
     /** Docker lists a container only some time after it has attached it. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(30));
 
-    /** The labels of a running pod rarely change. */
+    /** How often running containers are looked up again. The labels of a running pod rarely change. */
     private static final Duration REFRESH = Duration.ofHours(1);
 
     private final LocalLeases leases;
@@ -48,7 +49,7 @@ public final class LeaseNamer implements AutoCloseable {
         loop = new SupervisedLoop("flow-names", "The flow history does not name new containers", problems);
     }
 
-    /** Call this after the leases have been updated with the same list. */
+    /** Schedules the lookup of new containers. Call this after {@link LocalLeases#update} with the same list. */
     public synchronized void update(List<Attachment> attached) {
         attached.forEach(each -> containers.put(LocalLeases.keyOf(each), each));
         List<Lease> all = leases.all();

@@ -21,17 +21,20 @@ public final class LocalLeases {
     public static final RpcKind<Request, Changes> KIND =
             RpcKind.of("flow-leases", RpcKind.Access.MEMBERS_IN_BURSTS, Request.class, Changes.class);
 
-    /** So many leases of the largest size fit into a response. */
+    /** The number of leases in a response. This many fit even if each has the largest possible size. */
     private static final int PAGE = 64;
 
     private final String epoch = UUID.randomUUID().toString();
     private final Map<Long, Lease> leases = new LinkedHashMap<>();
     private long version;
 
-    /** Asks for the changes after a version. The epoch identifies the agent's process; another one sends all leases. */
+    /**
+     * Asks for the leases that have changed after a version. The epoch identifies one run of the agent. If it is not
+     * the current one, the response starts with the first lease.
+     */
     public record Request(String epoch, long version) implements JsonRecord {}
 
-    /** The changed leases in the order of their versions, with the present time of their node. */
+    /** The changed leases in the order of their versions. {@code now} is the time on the sender's monotonic clock. */
     public record Changes(String epoch, long now, List<Lease> leases, boolean hasMore) implements JsonRecord {}
 
     private record Holding(String container, InetAddress address) {}
@@ -43,7 +46,8 @@ public final class LocalLeases {
     /**
      * Opens and ends leases to match the attached containers.
      *
-     * @param unseen begins when the previous list was last known to be true, and ends now
+     * @param unseen the interval within which the containers have changed. Leases end at its start, and new ones begin
+     *     at its end.
      * @return whether a lease has ended
      */
     public synchronized boolean update(List<Attachment> attached, Interval unseen) {
@@ -74,7 +78,9 @@ public final class LocalLeases {
         return hasEnded;
     }
 
-    /** Sets the holder of a container's leases. Without one, those that have none yet become unknown. */
+    /**
+     * Sets the holder of a container's leases. If it is empty, a lease keeps its holder, or else gets an unknown one.
+     */
     synchronized void name(String container, Optional<FlowEnd> holder) {
         leases.replaceAll((id, lease) -> {
             if (!lease.container().equals(container)) {
@@ -86,7 +92,7 @@ public final class LocalLeases {
         });
     }
 
-    /** When an earlier container has last given up any of these addresses; 0 if none has. */
+    /** Returns the last time at which a container released one of these addresses, or 0 if none has. */
     public synchronized long releasedAt(Set<InetAddress> addresses) {
         return leases.values().stream()
                 .filter(each -> !each.isOpen() && addresses.contains(each.address()))

@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * A copy of another node's leases, in this node's time. It is used only for times up to which that node has confirmed it,
- * so neither late gossip nor a wrong clock can attribute an address to its previous holder. Thread-safe; never blocks.
+ * A copy of another node's leases, with their times converted to this node's monotonic clock. The copy is used only for
+ * connections that began before that node last confirmed it. So neither late gossip nor a wrong clock can attribute a
+ * connection to an address's previous holder. Thread-safe; never blocks.
  */
 public final class RemoteLeases {
     private final PeerName node;
@@ -23,12 +24,15 @@ public final class RemoteLeases {
     private long confirmedAt;
     private boolean isAsking;
 
-    /** Sends {@link LocalLeases#KIND}. The result is empty if the node keeps no leases, and fails if it may answer later. */
+    /**
+     * Sends a request of {@link LocalLeases#KIND}. The result is empty if the node refuses it, as one that records no
+     * flows does. It fails if the node has not answered.
+     */
     public interface Transport {
         CompletableFuture<Optional<LocalLeases.Changes>> ask(PeerName node, LocalLeases.Request request);
     }
 
-    /** The leases, which are complete up to a time. */
+    /** The leases, which include all changes up to the time {@code confirmedAt}. */
     record Copy(List<Lease> leases, long confirmedAt) {}
 
     RemoteLeases(PeerName node, Transport transport, LongSupplier clock) {
@@ -76,7 +80,8 @@ public final class RemoteLeases {
         leases.values().removeIf(each -> each.isExpired(received));
         for (Lease each : changes.leases()) {
             Preconditions.checkState(each.version() > next.version() && leases.size() <= Lease.MAX_PER_NODE);
-            // The node has answered at some time between request and response, so each period is widened by that much.
+            // The node read its clock at an unknown moment between the request and the response. So the start is
+            // converted with the earliest such moment, and the end with the latest.
             Interval period = new Interval(
                     each.period().start() - changes.now() + sent,
                     each.isOpen() ? Lease.OPEN : each.period().end() - changes.now() + received);

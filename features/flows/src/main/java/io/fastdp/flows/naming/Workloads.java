@@ -19,7 +19,7 @@ public final class Workloads {
     private static final Set<String> TEMPLATE_HASHES = Set.of("pod-template-hash", "rollouts-pod-template-hash");
     private static final Set<String> JOB_NAMES = Set.of("job-name", "batch.kubernetes.io/job-name");
 
-    /** These differ between the pods or the runs of one workload. */
+    /** The labels that differ between the pods or the runs of one workload. */
     private static final Set<String> GENERATED = Set.of(
             "controller-revision-hash",
             "pod-template-generation",
@@ -39,7 +39,10 @@ public final class Workloads {
 
     private Workloads() {}
 
-    /** Names the workload after the pod's controller, or after the controller of that. */
+    /**
+     * Describes a pod's workload. Its name is that of the pod's controller, without the suffix that a Deployment or a
+     * CronJob appends. A pod without a controller keeps its own name.
+     */
     public static FlowEnd of(PodRef ref, PodObject pod) {
         Map<String, String> labels = new HashMap<>(pod.metadata().labels());
         Optional<ObjectMeta.Owner> owner = pod.metadata().ownerReferences().stream()

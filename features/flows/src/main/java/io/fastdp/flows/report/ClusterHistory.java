@@ -3,11 +3,11 @@ package io.fastdp.flows.report;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.fastdp.base.log.LogMessageFormatter;
-import io.fastdp.flows.history.Flow;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.FlowRow.SeenBy;
 import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.history.RecordedFlow;
 import io.fastdp.flows.history.Tally;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
@@ -23,16 +23,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The histories of all nodes, in which each connection counts once although two nodes have seen it. Immutable.
+ * The merged histories of all nodes. A connection counts once, even if the nodes of both ends have counted it.
+ * Immutable.
  *
  * @param networks the containers' address ranges
- * @param workloads all that any node knows, once for each set of labels
+ * @param workloads the workloads that any node knows; one whose labels have changed occurs once for each set of labels
  * @param rows at most one allowed and one blocked row for each flow
  */
 public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<FlowEnd> workloads, List<FlowRow> rows) {
     /** Merges the rows that had a connection since a time. Throws if no node has answered. */
     public static ClusterHistory merge(List<NodeExport> nodes, Instant since) throws IOException {
-        Map<Flow, Views> flows = new HashMap<>();
+        Map<RecordedFlow, Views> flows = new HashMap<>();
         Set<FlowEnd> workloads = new HashSet<>();
         List<NodeHistory.Header> headers = new ArrayList<>();
         List<Coverage.Missing> missing = new ArrayList<>();
@@ -103,8 +104,11 @@ public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<Flo
             }
         }
 
-        /** A connection that the receiver's node has blocked has passed the sender's. */
-        private Stream<FlowRow> rows(Flow flow) {
+        /**
+         * Merges the counts. The sender's node counts a connection as allowed even if the receiver's node then blocks
+         * it. So if that has happened, only the receiver's count of allowed connections is used.
+         */
+        private Stream<FlowRow> rows(RecordedFlow flow) {
             Tally both = sent.plus(received);
             Tally remote = isRefusedByReceiver
                     ? received

@@ -13,11 +13,11 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What a merged history covers, which every answer states. Immutable.
+ * The nodes and the period that a merged history covers. Every command that uses the history prints this. Immutable.
  *
  * @param from when the first node began to record
- * @param allFrom when the last one did
- * @param nodes how many have answered
+ * @param allFrom when the last node began to record
+ * @param nodes the number of nodes that have answered
  */
 public record Coverage(
         Instant from, Instant allFrom, Instant until, int nodes, List<Missing> missing, List<NotCounted> notCounted)
@@ -40,7 +40,7 @@ public record Coverage(
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /** Adds the statement to a page. */
+    /** Appends a description of the coverage to a page. */
     TextPage describe(TextPage page) {
         page.line("History of " + counted(nodes, "node") + ", from " + shown(from) + " to " + shown(until) + " UTC."
                 + (shown(allFrom).equals(shown(from)) ? "" : " The last node began at " + shown(allFrom) + "."));

@@ -23,25 +23,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What {@code fastdp policy check} has found in the history. Immutable.
+ * The recorded flows that changed policies would block, as {@code fastdp policy check} reports them. Immutable.
  *
- * @param flows how many were judged
- * @param undecided the connections that would be blocked unless a rule selects their unknown end
+ * @param flows the number of flows that were judged
+ * @param undecided the number of connections with an unknown end, which would be blocked unless a rule selects that end
  */
 public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, long undecided) implements JsonRecord {
     private static final int SHOWN = 40;
 
     public record Blocked(FlowListing.Line flow, PolicyType direction, String reason) implements JsonRecord {}
 
-    /** Has the agent run {@link RowJudge}. */
+    /** Sends rows to the agent, which evaluates them with {@link RowJudge}. */
     public interface Agent {
         RowJudge.Cuts judge(NodeHistory rows) throws IOException;
     }
 
-    /** Judges the allowed flows of the workloads in these namespaces, or in all. Blocks. */
+    /** Judges the allowed flows of the workloads in these namespaces, or in all if the list is empty. Blocks. */
     public static HistoryCheck of(ClusterHistory history, List<String> namespaces, Agent agent) throws IOException {
-        // If only the sender's node has seen an outside client, it has masqueraded it, and the receiver's has its own
-        // row.
+        // Skip an outside client's row if only the node that forwarded it has counted it. That node has masqueraded the
+        // client, so the receiver's node has a row with the source that the policies see.
         List<FlowRow> rows = history.rows().stream()
                 .filter(row -> !row.isBlocked()
                         && (row.seenBy() != FlowRow.SeenBy.SENDER
@@ -74,7 +74,10 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
                 history.coverage(), FlowListing.lines(rows.stream()).size(), blocked, undecided);
     }
 
-    /** Adds this to the answer about present connections. A blocked one comes first, because the first word is the verdict. */
+    /**
+     * Combines this result with the one for the open connections. If the history has blocked flows, its text comes
+     * first, because the first word of the output is the verdict.
+     */
     public String joinedWith(String present, boolean isJson) throws IOException {
         if (!isJson) {
             return blocked.isEmpty() ? present + text() : text() + present;

@@ -11,10 +11,10 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
 import io.fastdp.base.log.LogMessageFormatter;
-import io.fastdp.flows.history.Flow;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowEnd.Kind;
 import io.fastdp.flows.history.FlowRow;
+import io.fastdp.flows.history.RecordedFlow;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.explain.Port;
 import io.fastdp.policy.explain.TextPage;
@@ -35,11 +35,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Writes the NetworkPolicy objects that allow the recorded flows of a namespace and nothing else. It writes the YAML
- * itself, because the comments are half of its use. Not thread-safe.
+ * Writes the NetworkPolicy objects that allow the recorded flows of a namespace and nothing else. It uses no YAML
+ * library, because the output has comments that explain the rules. Not thread-safe.
  */
 public final class PolicySuggestion {
-    /** A workload that has more outside peers at one port is taken to talk to anyone there. */
+    /**
+     * If a workload has more outside peers than this at one port, the rule allows all outside addresses at that port.
+     */
     private static final int MAX_ADDRESSES = 8;
 
     private static final int MAX_NOTES = 20;
@@ -56,7 +58,7 @@ public final class PolicySuggestion {
     private final Map<String, Optional<WorkloadSelector>> selectors = new HashMap<>();
 
     /** The flows whose latest connection was blocked. */
-    private final ListMultimap<Port, Flow> refused = ArrayListMultimap.create();
+    private final ListMultimap<Port, RecordedFlow> refused = ArrayListMultimap.create();
 
     private final Set<String> leftOut = new TreeSet<>();
 
@@ -76,7 +78,10 @@ public final class PolicySuggestion {
                 .forEach(row -> refused.put(row.flow().port(), row.flow()));
     }
 
-    /** Returns the manifest. Throws if the namespace has no flows, since a bare default denial would cut it off. */
+    /**
+     * Returns the manifest. Throws if the namespace has no flows, because the manifest would then block all its
+     * traffic.
+     */
     public static String of(ClusterHistory history, String namespace) throws IOException {
         if (history.rows().stream()
                 .noneMatch(row -> row.flow()
@@ -121,7 +126,7 @@ public final class PolicySuggestion {
                 """.formatted(scalar(name), scalar(namespace), selector);
     }
 
-    /** Peers with the same ports share a rule. */
+    /** Returns a workload's rules for one direction. Peers with the same ports share a rule. */
     private String rules(WorkloadSelector subject, PolicyType type) {
         SortedSetMultimap<String, Port> ports = TreeMultimap.create(
                 Comparator.naturalOrder(), Comparator.comparingInt(Port::port).thenComparingInt(Port::protocol));
@@ -132,11 +137,9 @@ public final class PolicySuggestion {
             boolean isPublic =
                     ends.stream().filter(end -> end.kind() == Kind.OUTSIDE).count() > MAX_ADDRESSES;
             for (FlowEnd end : ends) {
-                Optional<Peer> peer = end.address()
-                        .filter(any -> isPublic && end.kind() == Kind.OUTSIDE)
-                        .map(this::anyOutside)
-                        .filter(isSafe)
-                        .or(() -> peer(end));
+                Optional<Peer> peer = isPublic && end.kind() == Kind.OUTSIDE
+                        ? end.address().map(this::anyOutside).filter(isSafe).or(() -> peer(end))
+                        : peer(end);
                 peer.filter(isSafe).ifPresent(it -> ports.put(it.yaml(), port));
                 peer.filter(isSafe.negate())
                         .ifPresent(it -> leftOut.add(type + " of " + subject.labels() + " with " + end + ", "
@@ -160,11 +163,14 @@ public final class PolicySuggestion {
         return text.toString();
     }
 
-    /** The other ends of a workload's allowed flows, by port. A DNS server gets both protocols, for large answers. */
+    /**
+     * Returns the other ends of a workload's allowed flows, by port. A DNS server is allowed over both UDP and TCP,
+     * because clients fall back to TCP for large answers.
+     */
     private SetMultimap<Port, FlowEnd> others(WorkloadSelector subject, PolicyType type) {
         SetMultimap<Port, FlowEnd> others = HashMultimap.create();
         for (FlowRow row : history.rows()) {
-            Flow flow = row.flow();
+            RecordedFlow flow = row.flow();
             if (row.isBlocked() || !subject.matches(own(flow, type))) {
                 continue;
             }
@@ -232,15 +238,15 @@ public final class PolicySuggestion {
         return found;
     }
 
-    private static FlowEnd own(Flow flow, PolicyType type) {
+    private static FlowEnd own(RecordedFlow flow, PolicyType type) {
         return type == PolicyType.EGRESS ? flow.source() : flow.destination();
     }
 
-    private static FlowEnd other(Flow flow, PolicyType type) {
+    private static FlowEnd other(RecordedFlow flow, PolicyType type) {
         return type == PolicyType.EGRESS ? flow.destination() : flow.source();
     }
 
-    private static String shown(Flow flow) {
+    private static String shown(RecordedFlow flow) {
         return flow.source() + " to " + flow.destination() + ", " + flow.port().shown();
     }
 }

@@ -2,9 +2,9 @@ package io.fastdp.flows.report;
 
 import com.google.common.collect.Lists;
 import io.fastdp.base.json.JsonRecord;
-import io.fastdp.flows.history.Flow;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.history.RecordedFlow;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ConnectionVerdict;
@@ -29,16 +29,19 @@ import java.util.stream.Stream;
 
 /** Finds the recorded flows that the present policies allow and new ones would block. It runs in the agent. Stateless. */
 public final class RowJudge {
-    /** The rows of one request. */
+    /** The largest number of rows in one request. */
     static final int BATCH = 500;
 
-    /** Enough for that many rows. Any local user may send a request. */
+    /** The limit of a decompressed request, which any local user may send. It suffices for {@link #BATCH} rows. */
     public static final int MAX_INFLATED_BYTES = 4 << 20;
 
-    /** New pods wait for the thread that evaluates the rows. */
+    /**
+     * The number of rows that the policies' thread evaluates at a time. It is small, because new pods wait for that
+     * thread.
+     */
     private static final int SLICE = 100;
 
-    /** A row by its index, and why it would be blocked. */
+    /** The index of a row that would be blocked, and the reason. */
     public record Cut(int row, PolicyType direction, String reason) implements JsonRecord {}
 
     public record Cuts(List<Cut> cuts) implements JsonRecord {}
@@ -60,8 +63,9 @@ public final class RowJudge {
     }
 
     static Optional<Cut> judge(NodeHistory recorded, int index, PolicyEvaluator now, PolicyEvaluator then) {
-        Flow flow = recorded.rows().get(index).flow();
-        // No container has the first or the last address of the range, so these stand for the workloads.
+        RecordedFlow flow = recorded.rows().get(index).flow();
+        // A workload has no address in the history. The first and the last address of the range stand in for the two
+        // ends, because no container has them.
         boolean isIpv6 = flow.hasEnd(
                 end -> end.address().filter(Inet6Address.class::isInstance).isPresent());
         IpPrefix range = recorded.header().networks().stream()
@@ -91,7 +95,10 @@ public final class RowJudge {
         return Optional.of(new Cut(index, side.type(), side.refusal()));
     }
 
-    /** The pod has no node, because the workload's next pod may not enjoy the exemption of its own. */
+    /**
+     * Creates a pod that stands in for a workload. It is on no real node, because traffic between a pod and its own
+     * node is always allowed, and the workload's next pod may run elsewhere.
+     */
     private static Stream<Pod> pod(FlowEnd end, InetAddress address) {
         return Stream.of(end)
                 .filter(FlowEnd::isWorkload)

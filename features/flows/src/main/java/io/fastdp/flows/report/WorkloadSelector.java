@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
  * @param excluded label values that only other workloads have
  */
 record WorkloadSelector(String namespace, Map<String, String> labels, SetMultimap<String, String> excluded) {
-    /** In the order of preference. The first ones name an application, and the others tell its parts apart. */
+    /**
+     * The usual label keys, in the order of preference. The first ones name an application, and the others distinguish
+     * its parts.
+     */
     private static final List<String> USUAL = List.of(
             "app.kubernetes.io/name",
             "app",
@@ -36,7 +39,10 @@ record WorkloadSelector(String namespace, Map<String, String> labels, SetMultima
             "tier",
             "role");
 
-    /** These change with an upgrade, or with a job's next run, so they are used only if a workload has no others. */
+    /**
+     * The label keys whose values change with an upgrade or with a job's next run. They are used only if a workload has
+     * no others.
+     */
     private static final Pattern UNSTABLE = Pattern.compile("(.*/)?(version|chart|job-name)");
 
     /** Returns empty if the workload's pods have no label in common. */

@@ -27,7 +27,10 @@ public final class Rows {
 
     public static FlowRow allowed(FlowEnd source, FlowEnd destination, int port) {
         return new FlowRow(
-                new Flow(source, destination, new Port(6, port)), false, FlowRow.SeenBy.BOTH, Tally.of(1, NOW, NOW));
+                new RecordedFlow(source, destination, new Port(6, port)),
+                false,
+                FlowRow.SeenBy.BOTH,
+                Tally.of(1, NOW, NOW));
     }
 
     public static FlowRow blocked(FlowRow row, int secondsLater) {

@@ -68,13 +68,13 @@ class AttributionTest {
                 2,
                 new Interval(start, last),
                 new Interval(last, last)));
-        return settle();
+        return attributed();
     }
 
-    private List<String> settle() {
-        List<Attribution.Named> named = new ArrayList<>(attribution.settle(false));
+    private List<String> attributed() {
+        List<Attribution.Named> named = new ArrayList<>(attribution.takeAttributed(false));
         attribution.refresh().join();
-        named.addAll(attribution.settle(false));
+        named.addAll(attribution.takeAttributed(false));
         return Lists.transform(named, each -> each.source().toString());
     }
 
@@ -105,7 +105,7 @@ class AttributionTest {
         assertThat(sourceBetween(2100, 2200)).isEmpty();
         assertThat(attribution.pendingConnections()).isEqualTo(2);
         answers = true;
-        assertThat(settle()).containsExactly("shop/web");
+        assertThat(attributed()).containsExactly("shop/web");
     }
 
     @Test
@@ -115,7 +115,7 @@ class AttributionTest {
         sourceBetween(1100, 1200);
         now += Attribution.MAX_WAIT.toMillis() + 1;
 
-        assertThat(settle()).containsExactly(UNKNOWN);
+        assertThat(attributed()).containsExactly(UNKNOWN);
     }
 
     @Test

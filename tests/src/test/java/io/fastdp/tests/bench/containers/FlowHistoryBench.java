@@ -11,11 +11,11 @@ import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.flows.FlowRpc;
-import io.fastdp.flows.history.Flow;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowHistory;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.history.RecordedFlow;
 import io.fastdp.flows.history.Tally;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
@@ -243,7 +243,7 @@ class FlowHistoryBench {
                 Lists.transform(ContiguousSet.closedOpen(first, first + size).asList(), i -> {
                     SplittableRandom of = new SplittableRandom(seed + i);
                     return new FlowRow(
-                            new Flow(
+                            new RecordedFlow(
                                     ends.get(i / 20),
                                     ends.get((i / 20 + i % 20 * 7) % WORKLOADS),
                                     new Port(6, 8000 + i % 20)),
