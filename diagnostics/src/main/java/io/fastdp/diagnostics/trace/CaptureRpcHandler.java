@@ -4,6 +4,7 @@ import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
+import io.fastdp.diagnostics.rpc.RpcChunks;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.trace.Capture.Limits;
@@ -28,9 +29,6 @@ public record CaptureRpcHandler(NetlinkKernel kernel, HostResourceNames parts, S
         implements RpcHandler<CaptureRpcHandler.Request, CaptureRpcHandler.Response> {
     public static final RpcKind<Request, Response> KIND =
             RpcKind.of("capture", RpcKind.Access.WITH_PASSWORD, Request.class, Response.class);
-
-    /** The largest capture file that fits into a response. */
-    private static final int MAX_BYTES = 180_000;
 
     private static final int MAX_PACKETS = 2000;
     private static final int SNAP = 160;
@@ -69,7 +67,7 @@ public record CaptureRpcHandler(NetlinkKernel kernel, HostResourceNames parts, S
     @Override
     public Response handle(PeerName requester, Request request) throws IOException {
         Optional<String> other = request.other().filter(text -> !text.isEmpty());
-        Limits limits = new Limits(Duration.ofMillis(request.milliseconds()), request.packets(), MAX_BYTES);
+        Limits limits = new Limits(Duration.ofMillis(request.milliseconds()), request.packets(), RpcChunks.MAX_BYTES);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Capture capture = Capture.open(
                 kernel,

@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.diagnostics.rpc.RpcChunks;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.rpc.RpcResult;
@@ -11,11 +12,10 @@ import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.NodeHistory;
 import io.fastdp.flows.naming.LocalLeases;
 import io.fastdp.mesh.peer.PeerName;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Serves a node's history to commands, in parts that fit into a response. Thread-safe. */
+/** Serves a node's history to commands, in {@link RpcChunks}. Thread-safe. */
 public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> {
     public static final RpcKind<Request, Part> KIND =
             RpcKind.of("flows", RpcKind.Access.WITH_PASSWORD, Request.class, Part.class);
@@ -31,7 +31,6 @@ public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> 
     /** The reason with which an agent that records no flows refuses the request. */
     public static final String OFF = "it records no flows: start its agent with --flows (FLOWS=1)";
 
-    private static final int PART_BYTES = 180_000;
     private static final int MAX_COPIES = 8;
     private static final Duration LEASES_TIMEOUT = Duration.ofSeconds(10);
 
@@ -68,15 +67,11 @@ public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> 
         if (copy == null || request.offset() >= copy.length) {
             throw new IOException("its agent has restarted, or serves too many commands at once; try again");
         }
-        int end = Math.min(copy.length, request.offset() + PART_BYTES);
-        if (end == copy.length) {
+        if (RpcChunks.isLast(request.offset(), copy.length)) {
             copies.invalidate(request.id());
         }
-        return new Part(
-                request.id(),
-                copy.length,
-                hasPassword,
-                Base64.getEncoder().encodeToString(Arrays.copyOfRange(copy, request.offset(), end)));
+        var rest = new ByteArrayInputStream(copy, request.offset(), copy.length - request.offset());
+        return new Part(request.id(), copy.length, hasPassword, RpcChunks.encode(rest));
     }
 
     private Part prepare(Set<String> namespaces) {

@@ -5,11 +5,11 @@ import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler.Request;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler.Response;
+import io.fastdp.diagnostics.rpc.RpcChunks;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -65,19 +65,18 @@ record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Duration 
     }
 
     private void copy(RpcReply<Response> created, OutputStream out) throws IOException {
-        int size = created.answer().size().orElseThrow();
-        for (int from = 0; from < size; ) {
+        RpcChunks.Source source = from -> {
             Request request = Request.chunk(created.answer(), from);
-            RpcReply<Response> reply = others.requestOne(BundleRpcHandler.KIND, request, created.peer(), CHUNK_TIMEOUT);
-            byte[] chunk =
-                    Base64.getDecoder().decode(reply.answerOrThrow().chunk().orElse(""));
-            if (chunk.length == 0) {
-                throw new IOException("the bundle of " + created.node() + " is truncated");
-            }
-            out.write(chunk);
-            from += chunk.length;
+            Response response = others.requestOne(BundleRpcHandler.KIND, request, created.peer(), CHUNK_TIMEOUT)
+                    .answerOrThrow();
             pause();
-        }
+            return response.chunk().orElse("");
+        };
+        RpcChunks.download(
+                created.answer().size().orElseThrow(),
+                source,
+                out,
+                "the bundle of " + created.node() + " is truncated");
     }
 
     private static void pause() throws IOException {

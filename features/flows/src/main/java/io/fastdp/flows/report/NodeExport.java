@@ -7,6 +7,7 @@ import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.diagnostics.rpc.RpcChunks;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.flows.FlowRpc;
@@ -38,6 +39,7 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
     private static final int PARALLEL_DOWNLOADS = 4;
     private static final int LONG_DOWNLOAD_MB = 5;
     private static final int MAX_BYTES = 32 << 20;
+    private static final String BAD_SIZE = "its response is empty or too large";
 
     public NodeExport {
         node = LogMessageFormatter.singleLine(node);
@@ -66,21 +68,15 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
     private static NodeExport download(RpcClient rpc, RpcReply<Part> prepared) {
         try {
             Part copy = prepared.answerOrThrow();
-            ByteArrayOutputStream all = new ByteArrayOutputStream();
-            while (all.size() < copy.size()) {
-                byte[] part = Base64.getDecoder()
-                        .decode(rpc.requestOne(
-                                        FlowRpc.KIND,
-                                        new Request(List.of(), copy.id(), all.size()),
-                                        prepared.peer(),
-                                        TIMEOUT)
-                                .answerOrThrow()
-                                .data());
-                if (part.length == 0 || copy.size() > MAX_BYTES) {
-                    throw new IOException("its response is empty or too large");
-                }
-                all.write(part);
+            if (copy.size() > MAX_BYTES) {
+                throw new IOException(BAD_SIZE);
             }
+            RpcChunks.Source source = offset -> rpc.requestOne(
+                            FlowRpc.KIND, new Request(List.of(), copy.id(), offset), prepared.peer(), TIMEOUT)
+                    .answerOrThrow()
+                    .data();
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            RpcChunks.download(copy.size(), source, all, BAD_SIZE);
             return new NodeExport(
                     prepared.node(),
                     copy.hasPassword(),
