@@ -31,7 +31,12 @@ public final class HairpinBroadcastFilter {
     private static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX, FieldType.INTERFACE_INDEX);
 
     private static final NftChain CHAIN = HookPriority.REFLECTED.chain(NftHook.FORWARD);
+    /** In linux/if_packet.h: a unicast frame for another host. */
+    private static final int PACKET_OTHERHOST = 3;
+
     private static final NftRule RULE = NftRule.builder()
+            // Every bridged frame passes this rule. Its type is cheaper to read than its header.
+            .isNot(PacketField.PACKET_TYPE, FieldValue.u8(PACKET_OTHERHOST))
             // The lowest bit of the first octet is set for multicast and broadcast.
             .hasAnyBit(PacketField.link(0, 1), FieldValue.u8(1))
             .isIn(PORTS.name(), PacketField.INCOMING_LINK, PacketField.OUTGOING_LINK)
