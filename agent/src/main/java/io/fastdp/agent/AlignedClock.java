@@ -1,9 +1,9 @@
 package io.fastdp.agent;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoField;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -19,25 +19,25 @@ final class AlignedClock implements Supplier<Duration> {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long TOLERANCE_NANOS = 2_000_000;
 
-    private final LongSupplier nanoTime;
+    private final Supplier<Duration> monotonic;
     private final InstantSource wallClock;
     private volatile long origin;
 
-    AlignedClock(LongSupplier nanoTime, InstantSource wallClock) {
-        this.nanoTime = nanoTime;
+    AlignedClock(Supplier<Duration> monotonic, InstantSource wallClock) {
+        this.monotonic = monotonic;
         this.wallClock = wallClock;
-        this.origin = nanoTime.getAsLong();
+        this.origin = monotonic.get().toNanos();
     }
 
     static AlignedClock start() {
-        AlignedClock clock = new AlignedClock(System::nanoTime, InstantSource.system());
+        AlignedClock clock = new AlignedClock(MonotonicTime::now, InstantSource.system());
         clock.align();
         return clock;
     }
 
     @Override
     public Duration get() {
-        return Duration.ofNanos(nanoTime.getAsLong() - origin);
+        return monotonic.get().minusNanos(origin);
     }
 
     /**
@@ -45,9 +45,9 @@ final class AlignedClock implements Supplier<Duration> {
      * step, because they apply to both clocks.
      */
     synchronized void align() {
-        long before = nanoTime.getAsLong();
+        long before = monotonic.get().toNanos();
         int wallNanos = wallClock.instant().get(ChronoField.NANO_OF_SECOND);
-        long after = nanoTime.getAsLong();
+        long after = monotonic.get().toNanos();
         long behind = Math.floorMod(wallNanos - (after - origin), SECOND_NANOS);
         // A thread that was preempted between the readings cannot compare them.
         boolean comparable = after - before < TOLERANCE_NANOS / 2;

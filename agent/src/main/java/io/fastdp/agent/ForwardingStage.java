@@ -44,7 +44,7 @@ import io.fastdp.sleeve.forwarder.SleeveConnections;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -160,7 +160,7 @@ final class ForwardingStage {
         EndpointGossip gossip = new EndpointGossip(
                 agent.self,
                 adopted.claims(),
-                Clock.systemUTC(),
+                InstantSource.system(),
                 claims -> agent.queue.post(new AgentEvent.EndpointsChanged(claims)));
         agent.problems.watch(gossip.overflow());
         return gossip;

@@ -10,7 +10,7 @@ class AlignedClockTest {
     private long nanos = -123_456_789_012L;
     private Instant wall = Instant.parse("2026-01-01T00:00:07.300Z");
     private Duration preemption = Duration.ZERO;
-    private final AlignedClock clock = new AlignedClock(() -> nanos, () -> {
+    private final AlignedClock clock = new AlignedClock(() -> Duration.ofNanos(nanos), () -> {
         Instant read = wall;
         pass(preemption);
         return read;

@@ -1,5 +1,6 @@
 package io.fastdp.firewall;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.firewall.BackendChoice.HostScan;
 import io.fastdp.firewall.backend.FilterRule;
 import io.fastdp.firewall.backend.RuleBackend;
@@ -119,7 +120,7 @@ final class BackendSelector implements AutoCloseable {
                             .flavour()
                             .text()
                             .equals(current.map(RuleBackend::name).orElse(""))) {
-                clean(new IptablesBackend(other.get(), Optional.empty(), known, System::nanoTime));
+                clean(new IptablesBackend(other.get(), Optional.empty(), known, MonotonicTime::now));
             }
         }
         if (next != BackendChoice.NFTABLES && nftables.isPresent()) {
@@ -128,7 +129,7 @@ final class BackendSelector implements AutoCloseable {
     }
 
     private RuleBackend backend(Iptables programs) {
-        return new IptablesBackend(programs, tools.ipset(), known, System::nanoTime);
+        return new IptablesBackend(programs, tools.ipset(), known, MonotonicTime::now);
     }
 
     /** Removes an earlier agent's rules from a backend that is not in use. Failures are harmless. */

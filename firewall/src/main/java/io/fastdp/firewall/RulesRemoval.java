@@ -1,5 +1,6 @@
 package io.fastdp.firewall;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.firewall.backend.HostRules;
 import io.fastdp.firewall.backend.RuleBackend;
 import io.fastdp.firewall.iptables.IpSet;
@@ -46,7 +47,7 @@ public final class RulesRemoval {
         for (Flavour flavour : Flavour.values()) {
             tools.iptables(flavour)
                     .ifPresent(programs -> backends.add(new IptablesBackend(
-                            programs, Optional.empty(), HostRulesPlanner.known(options, family), System::nanoTime)));
+                            programs, Optional.empty(), HostRulesPlanner.known(options, family), MonotonicTime::now)));
         }
         tools.nftables().ifPresent(backends::add);
         List<String> removed = new ArrayList<>();

@@ -19,9 +19,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,8 +32,7 @@ import java.util.regex.Pattern;
  *
  * @param root the mount point of the host's directories
  */
-public record KubeletReportCheck(
-        PodNetworkStatus status, Path root, CniDirectories directories, Supplier<Instant> clock)
+public record KubeletReportCheck(PodNetworkStatus status, Path root, CniDirectories directories, InstantSource clock)
         implements ExternalCheck {
     /** The kubelet asks the runtime every 5 s, and updates the node's status every 10 s. */
     private static final Duration REPORTING_DELAY = Duration.ofSeconds(30);
@@ -64,7 +63,7 @@ public record KubeletReportCheck(
         Instant activated = ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
         Optional<String> notReady = status.networkNotReady();
         if (notReady.isPresent()) {
-            if (clock.get().isBefore(activated.plus(REPORTING_DELAY))) {
+            if (clock.instant().isBefore(activated.plus(REPORTING_DELAY))) {
                 throw new IOException("the CNI configuration is new, and the kubelet has not reported it yet");
             }
             return List.of(configurationNotLoaded(notReady.get()));

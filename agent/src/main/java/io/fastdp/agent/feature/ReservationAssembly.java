@@ -53,11 +53,11 @@ record ReservationAssembly(ReservationTable table, GossipChannel channel, Option
                 MacAddress.of(context.self().value()),
                 config.ipam().ipv6(),
                 node.programmer()::answerFor);
-        Optional<SharedGateway> gateway = node.devices()
-                .bridge()
-                .routerPort()
-                .filter(any -> config.role() == NetworkRole.PRIMARY)
-                .map(any -> context.parts().add(new SharedGateway(context.kernel(), host, table)));
+        Optional<SharedGateway> gateway = Optional.empty();
+        if (config.role() == NetworkRole.PRIMARY
+                && node.devices().bridge().routerPort().isPresent()) {
+            gateway = Optional.of(context.parts().add(new SharedGateway(context.kernel(), host, table)));
+        }
         gateway.ifPresent(it -> node.programmer().every(AUDIT_INTERVAL, GATEWAY, it::reconcile));
         return new ReservationAssembly(table, node.mesh().channel(ReservationTable.CHANNEL, table), gateway);
     }

@@ -4,8 +4,8 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogOutput {
     private static final LogOutput STANDARD_ERROR =
-            new LogOutput(new FileOutputStream(FileDescriptor.err), Clock.systemUTC(), TimeZone.getDefault());
+            new LogOutput(new FileOutputStream(FileDescriptor.err), InstantSource.system(), TimeZone.getDefault());
 
     private final OutputStream out;
-    private final Clock clock;
+    private final InstantSource clock;
     private final LogPrefixFormatter prefix;
     private volatile LogLevel level = LogLevel.INFO;
     private volatile boolean isJournal;
@@ -34,7 +34,7 @@ public final class LogOutput {
         void onLine(Instant time, LogLevel level, String text);
     }
 
-    public LogOutput(OutputStream out, Clock clock, TimeZone zone) {
+    public LogOutput(OutputStream out, InstantSource clock, TimeZone zone) {
         this.out = out;
         this.clock = clock;
         this.prefix = new LogPrefixFormatter(zone);

@@ -1,9 +1,8 @@
 package io.fastdp.base.retry;
 
-import com.google.common.base.Stopwatch;
-import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
@@ -38,7 +37,8 @@ public final class SupervisedLoop {
     private volatile Optional<Thread> thread = Optional.empty();
 
     // These are confined to the thread.
-    private final Stopwatch running;
+    private final Supplier<Duration> clock;
+    private Duration startedAt = Duration.ZERO;
     private Duration delay = Duration.ZERO;
     private String lastError = "";
 
@@ -53,14 +53,14 @@ public final class SupervisedLoop {
      * @param consequence the clause with which the report of a failure begins
      */
     public SupervisedLoop(String name, String consequence, OpenProblems problems) {
-        this(name, consequence, problems, Ticker.systemTicker());
+        this(name, consequence, problems, MonotonicTime::now);
     }
 
-    SupervisedLoop(String name, String consequence, OpenProblems problems, Ticker clock) {
+    SupervisedLoop(String name, String consequence, OpenProblems problems, Supplier<Duration> clock) {
         this.name = name;
         this.consequence = consequence;
         this.problems = problems;
-        this.running = Stopwatch.createUnstarted(clock);
+        this.clock = clock;
     }
 
     /** Starts the thread, which passes the description of each failure to {@code onFailure}. */
@@ -80,7 +80,7 @@ public final class SupervisedLoop {
     }
 
     private void attempt(Task task, Consumer<String> onFailure) {
-        running.reset().start();
+        startedAt = clock.get();
         try {
             task.run();
             recovered();
@@ -119,7 +119,7 @@ public final class SupervisedLoop {
     /** The task calls this before each round of its work, and ends if the result is false. */
     public boolean nextRound() {
         changes.drainPermits();
-        if (!delay.isZero() && running.elapsed().compareTo(STABLE) >= 0) {
+        if (!delay.isZero() && clock.get().minus(startedAt).compareTo(STABLE) >= 0) {
             delay = Duration.ZERO;
             recovered();
         }

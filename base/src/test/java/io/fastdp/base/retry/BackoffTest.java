@@ -21,15 +21,15 @@ class BackoffTest {
     @Test
     void aTimerBacksOffUntilAnAttemptSucceeds() {
         RetryTimer timer = new RetryTimer(backoff.initial(), backoff.max());
-        timer.attempted(0);
-        timer.attempted(SECOND);
+        timer.attempted(Duration.ofNanos(0));
+        timer.attempted(Duration.ofNanos(SECOND));
 
-        assertThat(timer.isDue(3 * SECOND - 1)).isFalse();
-        assertThat(timer.isDue(3 * SECOND)).isTrue();
+        assertThat(timer.isDue(Duration.ofNanos(3 * SECOND - 1))).isFalse();
+        assertThat(timer.isDue(Duration.ofNanos(3 * SECOND))).isTrue();
 
         timer.succeeded();
-        timer.attempted(10 * SECOND);
+        timer.attempted(Duration.ofNanos(10 * SECOND));
 
-        assertThat(timer.untilDue(10 * SECOND)).isEqualTo(SECOND);
+        assertThat(timer.untilDue(Duration.ofNanos(10 * SECOND))).hasSeconds(1);
     }
 }

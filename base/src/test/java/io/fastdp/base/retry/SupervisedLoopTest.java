@@ -2,7 +2,6 @@ package io.fastdp.base.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Ticker;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import java.io.IOException;
@@ -23,12 +22,8 @@ class SupervisedLoopTest {
     private final AtomicLong nanos = new AtomicLong();
     private final List<String> errors = new CopyOnWriteArrayList<>();
     private final BlockingQueue<List<Problem>> rounds = new LinkedBlockingQueue<>();
-    private final SupervisedLoop loop = new SupervisedLoop("test", "Nothing works", problems, new Ticker() {
-        @Override
-        public long read() {
-            return nanos.get();
-        }
-    });
+    private final SupervisedLoop loop =
+            new SupervisedLoop("test", "Nothing works", problems, () -> Duration.ofNanos(nanos.get()));
 
     private void startAndFailOnce(Exception failure) {
         SupervisedLoop.Task task = () -> {

@@ -29,8 +29,8 @@ import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.netlink.route.IpPrefix;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +84,7 @@ public final class IpamIntegration {
                 AllocatorConfig.of(
                         self, uid, options.range().orElseThrow(), options.defaultSubnet(), SeedMode.of(options.init())),
                 random::nextDouble);
-        AllocatorService host = AllocatorService.of(allocator, store, mesh::channel, Clock.systemUTC());
+        AllocatorService host = AllocatorService.of(allocator, store, mesh::channel, InstantSource.system());
         var loaded = store.loaded();
         var first = new AllocatorEvent.Start(loaded.content().snapshot(), loaded.ringMayBeStale());
         host.start(first);

@@ -1,5 +1,6 @@
 package io.fastdp.controller.attach;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.retry.RetryTimer;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.TableContent;
@@ -52,7 +53,7 @@ public final class PortFilter implements AttachedContainers.Listener, Closeable 
 
     @Override
     public synchronized void repair() {
-        if (attached != null && (!backsOff || retry.isDue(System.nanoTime()))) {
+        if (attached != null && (!backsOff || retry.isDue(MonotonicTime.now()))) {
             write(attached, true);
         }
     }
@@ -71,7 +72,7 @@ public final class PortFilter implements AttachedContainers.Listener, Closeable 
             unsupported = NftErrors.isUnsupported(e);
             if (audits) {
                 backsOff = true;
-                retry.attempted(System.nanoTime());
+                retry.attempted(MonotonicTime.now());
             }
         }
     }

@@ -2,6 +2,7 @@ package io.fastdp.controller.gateway;
 
 import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.RetryTimer;
@@ -192,7 +193,7 @@ public final class RoutedFilter implements Closeable {
         void reconcile(Optional<RoutedAccess> wanted) {
             boolean hasChanged = !wanted.equals(access);
             access = wanted;
-            if (isFailing && !hasChanged && !retry.isDue(System.nanoTime())) {
+            if (isFailing && !hasChanged && !retry.isDue(MonotonicTime.now())) {
                 return;
             }
             try {
@@ -203,7 +204,7 @@ public final class RoutedFilter implements Closeable {
                 if (!isFailing && wanted.isPresent()) {
                     LOG.info("Cannot filter routed connections with nftables; trying iptables: {}", e.getMessage());
                 }
-                retry.attempted(System.nanoTime());
+                retry.attempted(MonotonicTime.now());
                 isFailing = true;
             }
         }

@@ -37,8 +37,8 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -119,7 +119,7 @@ public final class PortGuard implements Closeable {
         this.ports = new Ports(
                 options.port(), options.tunnelRange().isPresent() ? options.wireGuardPort() : options.vxlanPort());
         this.loop = new SupervisedLoop("ports", "The guard of the members' ports is out of date", problems);
-        this.gossip = new HostAddressGossip(self, Clock.systemUTC(), this::onAnnouncement);
+        this.gossip = new HostAddressGossip(self, InstantSource.system(), this::onAnnouncement);
         StateFile file =
                 new StateFile(AgentFile.HOST_ADDRESSES.path(config.identity().dbPrefix()));
         file.read().ifPresent(gossip::restore);

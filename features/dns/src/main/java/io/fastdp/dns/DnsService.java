@@ -1,6 +1,7 @@
 package io.fastdp.dns;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.config.IsolatedSubnets;
@@ -21,8 +22,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -85,7 +86,7 @@ public final class DnsService implements AutoCloseable {
         this.options = options;
         table = new NameTable(
                 self,
-                Clock.systemUTC(),
+                InstantSource.system(),
                 peer -> mesh.view().topology().peer(peer).isPresent());
         saved = new NameStateFile(dbPrefix);
         NameStateFile.Content before = saved.read(self);
@@ -97,12 +98,12 @@ public final class DnsService implements AutoCloseable {
         channel = mesh.channel(NameTable.CHANNEL, table);
         table.broadcastOn(channel::broadcast);
         clients = new QuerySourceClassifier(NetlinkKernel.host(), options);
-        listeners = new DnsListeners(loop, new PortConflicts(dbPrefix, BootId.read(), System::nanoTime), standby);
+        listeners = new DnsListeners(loop, new PortConflicts(dbPrefix, BootId.read(), MonotonicTime::now), standby);
         responder = new QueryDispatcher(
                 loop,
                 options,
                 new AuthoritativeResolver(table, options, containerAddresses),
-                new UpstreamForwarder(loop, options.fallbackTimeout(), this::upstream, System::nanoTime),
+                new UpstreamForwarder(loop, options.fallbackTimeout(), this::upstream, MonotonicTime::now),
                 clients::identify,
                 () -> isLoading,
                 entry -> knownBefore.contains(entry));
@@ -235,9 +236,9 @@ public final class DnsService implements AutoCloseable {
 
     /** The current status. */
     public DnsStatus status() {
-        Optional<String> full = Optional.of(
-                        "names of other nodes are missing: there are more than " + NameTable.MAX_ENTRIES)
-                .filter(any -> table.isFull());
+        Optional<String> full = table.isFull()
+                ? Optional.of("names of other nodes are missing: there are more than " + NameTable.MAX_ENTRIES)
+                : Optional.empty();
         return new DnsStatus(
                 options.domain(),
                 address,

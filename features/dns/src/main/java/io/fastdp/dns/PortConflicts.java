@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -36,16 +36,16 @@ final class PortConflicts {
     private final Path file;
 
     private final String boot;
-    private final LongSupplier nanoClock;
-    private final long graceEnd;
+    private final Supplier<Duration> clock;
+    private final Duration graceEnd;
     private final Set<String> taken = new HashSet<>();
     private final Set<String> toRetry = new HashSet<>();
 
-    PortConflicts(String dbPrefix, String boot, LongSupplier nanoClock) {
+    PortConflicts(String dbPrefix, String boot, Supplier<Duration> clock) {
         this.file = AgentFile.DNS_PORT_CONFLICTS.path(dbPrefix);
         this.boot = boot;
-        this.nanoClock = nanoClock;
-        this.graceEnd = nanoClock.getAsLong() + GRACE.toNanos();
+        this.clock = clock;
+        this.graceEnd = clock.get().plus(GRACE);
         try {
             List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
             if (!lines.isEmpty()) {
@@ -63,9 +63,11 @@ final class PortConflicts {
             return Optional.of("another program had this port first ('ss -lunp' shows it); if that program no longer"
                     + " needs the port, restart the agent");
         }
-        return Optional.of("another program had this port before the agent's restart, and has " + GRACE.toSeconds()
-                        + " s to bind it again")
-                .filter(any -> toRetry.contains(key(address)) && nanoClock.getAsLong() - graceEnd < 0);
+        if (toRetry.contains(key(address)) && clock.get().compareTo(graceEnd) < 0) {
+            return Optional.of("another program had this port before the agent's restart, and has " + GRACE.toSeconds()
+                    + " s to bind it again");
+        }
+        return Optional.empty();
     }
 
     /** Records that the port is in use by another program. */

@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -63,18 +62,21 @@ final class UpstreamForwarder {
     private final EventLoopGroup loop;
     private final Duration timeout;
     private final Supplier<List<InetSocketAddress>> servers;
-    private final LongSupplier nanoClock;
+    private final Supplier<Duration> clock;
     private int waiting;
     private @Nullable InetSocketAddress preferred;
-    private long probeDue;
+    private Duration probeDue = Duration.ZERO;
 
     /** @param timeout for each server */
     UpstreamForwarder(
-            EventLoopGroup loop, Duration timeout, Supplier<List<InetSocketAddress>> servers, LongSupplier nanoClock) {
+            EventLoopGroup loop,
+            Duration timeout,
+            Supplier<List<InetSocketAddress>> servers,
+            Supplier<Duration> clock) {
         this.loop = loop;
         this.timeout = timeout;
         this.servers = servers;
-        this.nanoClock = nanoClock;
+        this.clock = clock;
     }
 
     /** The name servers listed in a {@code resolv.conf}. */
@@ -103,8 +105,8 @@ final class UpstreamForwarder {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         int first = Math.max(0, order.indexOf(preferred));
-        if (first > 0 && nanoClock.getAsLong() - probeDue >= 0) {
-            probeDue = nanoClock.getAsLong() + PROBE_INTERVAL.toNanos();
+        if (first > 0 && clock.get().compareTo(probeDue) >= 0) {
+            probeDue = clock.get().plus(PROBE_INTERVAL);
             order.subList(0, first).forEach(server -> probe(server, query, overTcp));
         }
         order.add(0, order.remove(first));
@@ -164,7 +166,7 @@ final class UpstreamForwarder {
             if (isAnswer(reply)) {
                 if (index > 0) {
                     preferred = order.get(index);
-                    probeDue = nanoClock.getAsLong() + PROBE_INTERVAL.toNanos();
+                    probeDue = clock.get().plus(PROBE_INTERVAL);
                 }
                 result.complete(reply);
                 return;

@@ -14,7 +14,7 @@ class PortConflictsTest {
     private long now;
 
     private PortConflicts start(Path folder, String boot) {
-        return new PortConflicts(folder + "/", boot, () -> now);
+        return new PortConflicts(folder + "/", boot, () -> Duration.ofNanos(now));
     }
 
     @Test

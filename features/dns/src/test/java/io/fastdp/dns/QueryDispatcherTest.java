@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Bytes;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.forwarding.EndpointTable;
@@ -67,7 +68,7 @@ class QueryDispatcherTest {
                 new AuthoritativeResolver(
                         table, options, new ContainerAddressIndex(() -> EndpointTable.EMPTY, IsolatedSubnets.NONE)),
                 new UpstreamForwarder(
-                        loop, options.fallbackTimeout(), () -> List.of(outside.address()), System::nanoTime),
+                        loop, options.fallbackTimeout(), () -> List.of(outside.address()), MonotonicTime::now),
                 (source, withSubnets) -> CompletableFuture.completedFuture(asker),
                 () -> isLoading,
                 Set.of("db.prod.", "10.32.0.1")::contains);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +38,8 @@ class ReleasedFilesTest {
 
     @Test
     void portConflictsApplyAfterAReboot() throws IOException {
-        PortConflicts read = new PortConflicts(prefixWith("dns-port-conflicts"), "another boot", () -> now);
+        PortConflicts read =
+                new PortConflicts(prefixWith("dns-port-conflicts"), "another boot", () -> Duration.ofNanos(now));
 
         now += PortConflicts.GRACE.toNanos();
 
@@ -47,7 +49,8 @@ class ReleasedFilesTest {
 
     @Test
     void portConflictsOfTheSameBootEndAfterTheGracePeriod() throws IOException {
-        PortConflicts read = new PortConflicts(prefixWith("dns-port-conflicts"), RECORDED_BOOT, () -> now);
+        PortConflicts read =
+                new PortConflicts(prefixWith("dns-port-conflicts"), RECORDED_BOOT, () -> Duration.ofNanos(now));
 
         assertThat(read.conflict(IPV4_PORT)).isPresent();
         now += PortConflicts.GRACE.toNanos();

@@ -42,7 +42,10 @@ class UpstreamForwarderTest {
 
     private UpstreamForwarder upstream() {
         return new UpstreamForwarder(
-                loop, Duration.ofHours(1), () -> List.of(first.address(), second.address()), clock::get);
+                loop,
+                Duration.ofHours(1),
+                () -> List.of(first.address(), second.address()),
+                () -> Duration.ofNanos(clock.get()));
     }
 
     private Optional<DnsResponseCode> ask(UpstreamForwarder upstream) throws Exception {

@@ -2,6 +2,7 @@ package io.fastdp.flows;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Futures;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.file.DeferredWriter;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.JsonRecord;
@@ -145,7 +146,7 @@ public final class FlowRecorder implements AutoCloseable {
                 node.addresses(),
                 leases,
                 (peer, request) -> FlowRpc.askForLeases(node.rpc(), peer, request),
-                Interval::now);
+                MonotonicTime::now);
         store = new DeferredWriter(
                 file,
                 "fastdp-flow-file",

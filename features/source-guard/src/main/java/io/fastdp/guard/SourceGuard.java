@@ -127,7 +127,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
             Function<Attachment, Optional<String>> runtimeNames)
             throws NetlinkException {
         Optional<LinkIndex> linuxBridge =
-                Optional.of(bridge.bridge()).filter(any -> bridge.type() != BridgeType.FASTDP);
+                bridge.type() == BridgeType.FASTDP ? Optional.empty() : Optional.of(bridge.bridge());
         State whenOn = linuxBridge.isPresent() ? State.ON : State.NO_BRIDGE;
         this.self = self;
         this.kernel = kernel;

@@ -1,5 +1,6 @@
 package io.fastdp.firewall.iptables;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.firewall.backend.FilterMatch;
 import io.fastdp.firewall.backend.FilterRule;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,23 +38,23 @@ public final class IptablesBackend implements RuleBackend {
     private final Iptables tables;
     private final Optional<IpSet> set;
     private final Set<FilterRule> known;
-    private final LongSupplier nanoClock;
+    private final Supplier<Duration> clock;
     private @Nullable HostRules last;
     private boolean warnedOfMissingIpset;
-    private long cost;
+    private Duration cost = Duration.ZERO;
     /** The generation of the tables when all rules were correct. */
     private OptionalInt settled = OptionalInt.empty();
     /** The last change since all rules were correct, how often it was repeated, and when it may be retried. */
     private String written = "";
 
     private int repeats;
-    private long nextTry;
+    private Duration nextTry = Duration.ZERO;
 
-    public IptablesBackend(Iptables tables, Optional<IpSet> set, Set<FilterRule> known, LongSupplier nanoClock) {
+    public IptablesBackend(Iptables tables, Optional<IpSet> set, Set<FilterRule> known, Supplier<Duration> clock) {
         this.tables = tables;
         this.set = set;
         this.known = Set.copyOf(known);
-        this.nanoClock = nanoClock;
+        this.clock = clock;
     }
 
     @Override
@@ -64,7 +65,7 @@ public final class IptablesBackend implements RuleBackend {
     @Override
     public Outcome converge(HostRules requested) throws IOException {
         HostRules wanted = supportedSubset(requested);
-        long start = nanoClock.getAsLong();
+        Duration start = clock.get();
         OptionalInt generation = tables.generation(); // read first, so that later changes are noticed by the next check
         boolean isNew = !requested.equals(last);
         last = null; // null until all is written
@@ -79,7 +80,7 @@ public final class IptablesBackend implements RuleBackend {
         }
         IptablesTables found = tables.read();
         IptablesPlan plan = IptablesPlan.install(wanted, known, found);
-        cost = nanoClock.getAsLong() - start;
+        cost = clock.get().minus(start);
         if (plan.isEmpty()) {
             written = "";
             settled = generation;
@@ -105,7 +106,9 @@ public final class IptablesBackend implements RuleBackend {
      * @throws IOException if it is too early for the next attempt
      */
     private void checkBackoff(String input) throws IOException {
-        if (input.equals(written) && repeats >= REPEATS_BEFORE_BACKOFF && nanoClock.getAsLong() - nextTry < 0) {
+        if (input.equals(written)
+                && repeats >= REPEATS_BEFORE_BACKOFF
+                && clock.get().compareTo(nextTry) < 0) {
             throw new IOException(
                     "rules that were written to " + name() + " are not found there: another program removes"
                             + " them at once, or this version of iptables writes them in a form that the agent does not know");
@@ -115,8 +118,7 @@ public final class IptablesBackend implements RuleBackend {
     private void recordWrite(String input) {
         repeats = !input.isEmpty() && input.equals(written) ? repeats + 1 : 0;
         written = input;
-        nextTry = nanoClock.getAsLong()
-                + new Backoff(MAX_INTERVAL, MAX_BACKOFF).delay(repeats).toNanos();
+        nextTry = clock.get().plus(new Backoff(MAX_INTERVAL, MAX_BACKOFF).delay(repeats));
     }
 
     private HostRules supportedSubset(HostRules wanted) {
@@ -147,7 +149,6 @@ public final class IptablesBackend implements RuleBackend {
 
     @Override
     public Duration interval() {
-        long nanos = Math.max(MIN_INTERVAL.toNanos(), Math.min(MAX_INTERVAL.toNanos(), cost * INTERVAL_PER_READ_TIME));
-        return Duration.ofNanos(nanos);
+        return Comparators.max(MIN_INTERVAL, Comparators.min(MAX_INTERVAL, cost.multipliedBy(INTERVAL_PER_READ_TIME)));
     }
 }

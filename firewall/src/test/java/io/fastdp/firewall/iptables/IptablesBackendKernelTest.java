@@ -4,6 +4,7 @@ import static io.fastdp.firewall.SampleRules.EXPOSED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.process.HostProgram;
 import io.fastdp.firewall.SampleRules;
 import io.fastdp.firewall.backend.HostRules;
@@ -55,7 +56,7 @@ class IptablesBackendKernelTest {
     }
 
     private static IptablesBackend backend(Iptables tables, IpSet set) {
-        return new IptablesBackend(tables, Optional.of(set), SampleRules.known(SampleRules.POLICY), System::nanoTime);
+        return new IptablesBackend(tables, Optional.of(set), SampleRules.known(SampleRules.POLICY), MonotonicTime::now);
     }
 
     @ParameterizedTest

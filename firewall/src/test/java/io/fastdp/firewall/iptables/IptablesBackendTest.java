@@ -3,6 +3,7 @@ package io.fastdp.firewall.iptables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.firewall.SampleRules;
 import io.fastdp.firewall.backend.RuleBackend.Outcome;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
@@ -22,7 +23,7 @@ class IptablesBackendTest {
             new FakeIptables(Flavour.LEGACY),
             Optional.of(networks),
             SampleRules.known(SampleRules.POLICY),
-            System::nanoTime);
+            MonotonicTime::now);
 
     @Test
     void aFlushedSetIsRefilledAtTheNextCheck() throws IOException {
@@ -41,8 +42,8 @@ class IptablesBackendTest {
         FakeIptables tables = new FakeIptables(Flavour.LEGACY);
         tables.shown = Optional.of("*filter\nCOMMIT\n");
         AtomicLong clock = new AtomicLong();
-        IptablesBackend checked =
-                new IptablesBackend(tables, Optional.empty(), SampleRules.known(SampleRules.PLAIN), clock::get);
+        IptablesBackend checked = new IptablesBackend(
+                tables, Optional.empty(), SampleRules.known(SampleRules.PLAIN), () -> Duration.ofNanos(clock.get()));
         List<String> failures = new ArrayList<>();
 
         for (long second = 0; second < Duration.ofDays(1).toSeconds(); second += 2) {
@@ -61,8 +62,8 @@ class IptablesBackendTest {
     @Test
     void rulesThatWereLongRefusedAreWrittenOnceTheyCanBe() throws IOException {
         FakeIptables tables = new FakeIptables(Flavour.LEGACY);
-        IptablesBackend checked =
-                new IptablesBackend(tables, Optional.empty(), SampleRules.known(SampleRules.PLAIN), () -> 0);
+        IptablesBackend checked = new IptablesBackend(
+                tables, Optional.empty(), SampleRules.known(SampleRules.PLAIN), () -> Duration.ZERO);
         tables.locked = true;
         for (int i = 0; i < 20; i++) {
             assertThatThrownBy(() -> checked.converge(SampleRules.plain())).hasMessageContaining("lock");
@@ -76,8 +77,8 @@ class IptablesBackendTest {
     @Test
     void repeatedFlushesAreRepairedAtOnce() throws IOException {
         FakeIptables tables = new FakeIptables(Flavour.LEGACY);
-        IptablesBackend checked =
-                new IptablesBackend(tables, Optional.empty(), SampleRules.known(SampleRules.PLAIN), () -> 0);
+        IptablesBackend checked = new IptablesBackend(
+                tables, Optional.empty(), SampleRules.known(SampleRules.PLAIN), () -> Duration.ZERO);
         for (int i = 0; i < 20; i++) {
             tables.flushAll();
 

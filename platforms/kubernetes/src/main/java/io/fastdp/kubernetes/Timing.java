@@ -1,15 +1,12 @@
 package io.fastdp.kubernetes;
 
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 
 /** The clock, sleep and random source of the Kubernetes integration, which tests replace with virtual time. */
-public interface Timing {
+public interface Timing extends InstantSource {
     /** Monotonic time, from an arbitrary origin. */
     Duration now();
-
-    /** The time of day. */
-    Instant instant();
 
     /** Sleeps for this time. */
     void sleep(Duration time) throws InterruptedException;

@@ -1,13 +1,13 @@
 package io.fastdp.flows.count;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.json.JsonRecord;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 
 /** A period in milliseconds of the monotonic clock, which a restart of the agent does not reset. Both ends are included. */
 public record Interval(long start, long end) implements JsonRecord {
     public static long now() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        return MonotonicTime.now().toMillis();
     }
 
     /** Converts a time of the monotonic clock to wall-clock time. */

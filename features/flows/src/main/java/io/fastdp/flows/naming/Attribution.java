@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,7 +43,7 @@ public final class Attribution {
     private final Addresses addresses;
     private final LocalLeases local;
     private final RemoteLeases.Transport transport;
-    private final LongSupplier clock;
+    private final Supplier<Duration> clock;
     private final Map<PeerName, RemoteLeases> remote = new HashMap<>();
     private final Set<PeerName> outdated = new HashSet<>();
     private List<Waiting> pending = new ArrayList<>();
@@ -69,7 +69,8 @@ public final class Attribution {
     /** A lease and its node, which is empty for this node. */
     private record Located(Lease lease, Optional<PeerName> node) {}
 
-    public Attribution(Addresses addresses, LocalLeases local, RemoteLeases.Transport transport, LongSupplier clock) {
+    public Attribution(
+            Addresses addresses, LocalLeases local, RemoteLeases.Transport transport, Supplier<Duration> clock) {
         this.addresses = addresses;
         this.local = local;
         this.transport = transport;
@@ -77,7 +78,7 @@ public final class Attribution {
     }
 
     public void add(Observation observation) {
-        pending.add(new Waiting(observation, clock.getAsLong()));
+        pending.add(new Waiting(observation, clock.get().toMillis()));
     }
 
     public long pendingConnections() {
@@ -98,7 +99,7 @@ public final class Attribution {
      * @param isStopping whether the agent is stopping, so that no observation can wait
      */
     public List<Named> takeAttributed(boolean isStopping) {
-        long now = clock.getAsLong();
+        long now = clock.get().toMillis();
         remote.values().removeIf(each -> each.isOlderThan(now - COPY_LIFETIME.toMillis()));
         outdated.clear();
         if (pending.isEmpty()) {

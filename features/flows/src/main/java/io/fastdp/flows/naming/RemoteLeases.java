@@ -3,12 +3,13 @@ package io.fastdp.flows.naming;
 import com.google.common.base.Preconditions;
 import io.fastdp.flows.count.Interval;
 import io.fastdp.mesh.peer.PeerName;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A copy of another node's leases, with their times converted to this node's monotonic clock. The copy is used only for
@@ -18,7 +19,7 @@ import java.util.function.LongSupplier;
 public final class RemoteLeases {
     private final PeerName node;
     private final Transport transport;
-    private final LongSupplier clock;
+    private final Supplier<Duration> clock;
     private final Map<Long, Lease> leases = new HashMap<>();
     private LocalLeases.Request next = new LocalLeases.Request("", 0);
     private long confirmedAt;
@@ -35,7 +36,7 @@ public final class RemoteLeases {
     /** The leases, which include all changes up to the time {@code confirmedAt}. */
     record Copy(List<Lease> leases, long confirmedAt) {}
 
-    RemoteLeases(PeerName node, Transport transport, LongSupplier clock) {
+    RemoteLeases(PeerName node, Transport transport, Supplier<Duration> clock) {
         this.node = node;
         this.transport = transport;
         this.clock = clock;
@@ -64,14 +65,14 @@ public final class RemoteLeases {
     }
 
     private CompletableFuture<Boolean> fetch() {
-        long sent = clock.getAsLong();
+        long sent = clock.get().toMillis();
         return transport
                 .ask(node, next)
                 .thenCompose(reply -> apply(reply.orElse(new LocalLeases.Changes("", 0, List.of(), false)), sent));
     }
 
     private synchronized CompletableFuture<Boolean> apply(LocalLeases.Changes changes, long sent) {
-        long received = clock.getAsLong();
+        long received = clock.get().toMillis();
         if (!changes.epoch().equals(next.epoch())) {
             leases.clear();
             confirmedAt = 0;

@@ -31,7 +31,7 @@ class CounterBaselineTest {
         baseline.advance(
                 reading(80, tried, time),
                 0,
-                key -> Optional.of(reading(80, passed, time)).filter(any -> passed > 0),
+                key -> passed > 0 ? Optional.of(reading(80, passed, time)) : Optional.empty(),
                 seen -> counts.add(seen.isBlocked() ? -seen.count() : seen.count()));
         return counts;
     }

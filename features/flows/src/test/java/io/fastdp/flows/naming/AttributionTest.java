@@ -14,6 +14,7 @@ import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.AttemptedConnection;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ class AttributionTest {
             (node, request) -> answers
                     ? CompletableFuture.completedFuture(Optional.of(theirs.changes(request, now + SKEW)))
                     : CompletableFuture.failedFuture(new TimeoutException()),
-            () -> now);
+            () -> Duration.ofMillis(now));
 
     private void holdFrom(long time, String... app) {
         List<Attachment> attached = Stream.of(app)

@@ -10,8 +10,8 @@ import io.fastdp.policy.model.NamespacedName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,15 +25,15 @@ public final class ForbiddenConnectionTerminator {
 
     private final ConntrackCleaner connections;
     private final boolean isStrict;
-    private final LongSupplier nanoClock;
+    private final Supplier<Duration> clock;
     private final RetryTimer retry = new RetryTimer(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private boolean isWaiting;
     private String lastError = "";
 
-    public ForbiddenConnectionTerminator(ConntrackCleaner connections, boolean isStrict, LongSupplier nanoClock) {
+    public ForbiddenConnectionTerminator(ConntrackCleaner connections, boolean isStrict, Supplier<Duration> clock) {
         this.connections = connections;
         this.isStrict = isStrict;
-        this.nanoClock = nanoClock;
+        this.clock = clock;
     }
 
     /** Records that policies have changed. */
@@ -42,7 +42,7 @@ public final class ForbiddenConnectionTerminator {
     }
 
     public boolean isDue() {
-        return isWaiting && (lastError.isEmpty() || retry.isDue(nanoClock.getAsLong()));
+        return isWaiting && (lastError.isEmpty() || retry.isDue(clock.get()));
     }
 
     /**
@@ -52,7 +52,7 @@ public final class ForbiddenConnectionTerminator {
      *     addresses in between
      */
     public void end(PolicyEvaluator evaluator, Predicate<NamespacedName> isLocal) {
-        retry.attempted(nanoClock.getAsLong());
+        retry.attempted(clock.get());
         try {
             // Many connections differ only in their source ports, and cluster policies can have thousands of rules.
             Map<AttemptedConnection, Boolean> verdicts = new HashMap<>();

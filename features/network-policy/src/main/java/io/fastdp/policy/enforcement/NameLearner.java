@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
  * only while a policy has such a rule. Confined to the thread of the policies; blocks on netlink.
  */
 final class NameLearner implements Closeable {
-    private static final long EXPIRY_INTERVAL = Duration.ofMinutes(1).toNanos();
+    private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
     /** How long the status reports that the table was full. */
-    private static final long EVICTION_REPORT = Duration.ofMinutes(10).toNanos();
+    private static final Duration EVICTION_REPORT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(NameLearner.class);
 
@@ -44,7 +44,7 @@ final class NameLearner implements Closeable {
     private final NetlinkKernel kernel;
     private final Executor thread;
     private final Set<InetAddress> configured;
-    private final LongSupplier nanoClock;
+    private final Supplier<Duration> clock;
     private final RetryTimer retry = new RetryTimer(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
     /** The addresses of the cluster's DNS Service; empty until the API server has answered. */
@@ -59,11 +59,11 @@ final class NameLearner implements Closeable {
     private boolean isActive;
     private boolean hasAdopted;
     private boolean hasFailedUpdate;
-    private long expiryDue;
+    private Duration expiryDue;
     /** The expired addresses to which a pod still has a connection; empty unless they are being looked up. */
     private Optional<CompletableFuture<Set<InetAddress>>> inUse = Optional.empty();
 
-    private Optional<Long> lastEviction = Optional.empty();
+    private Optional<Duration> lastEviction = Optional.empty();
 
     /**
      * Opens nothing yet.
@@ -77,14 +77,14 @@ final class NameLearner implements Closeable {
             NetlinkKernel kernel,
             Executor thread,
             Set<InetAddress> configured,
-            LongSupplier nanoClock) {
+            Supplier<Duration> clock) {
         this.state = state;
         this.tables = tables;
         this.kernel = kernel;
         this.thread = thread;
         this.configured = configured;
-        this.nanoClock = nanoClock;
-        this.expiryDue = nanoClock.getAsLong();
+        this.clock = clock;
+        this.expiryDue = clock.get();
     }
 
     /** Whether the cluster's DNS Service must be watched. */
@@ -114,7 +114,7 @@ final class NameLearner implements Closeable {
     /** Prepares for the next write of the tables, so that no answer is copied before it can be read. */
     void prepare() throws NetlinkException {
         if (!hasAdopted && state.hasDomainNames()) {
-            state.adoptNames(tables.sets(NameSets.PREFIX), nanoClock.getAsLong());
+            state.adoptNames(tables.sets(NameSets.PREFIX), clock.get().toNanos());
         }
         hasAdopted = true;
         hasFailedUpdate = false;
@@ -125,7 +125,7 @@ final class NameLearner implements Closeable {
         isActive = state.hasDomainNames();
         if (!isActive) {
             close();
-        } else if (!isHolding() && (listenerError.isEmpty() || retry.isDue(nanoClock.getAsLong()))) {
+        } else if (!isHolding() && (listenerError.isEmpty() || retry.isDue(clock.get()))) {
             listen();
         }
         state.nameResolution(new NameResolution(servers(), !configured.isEmpty(), isHolding()));
@@ -141,7 +141,7 @@ final class NameLearner implements Closeable {
     }
 
     private void listen() {
-        retry.attempted(nanoClock.getAsLong());
+        retry.attempted(clock.get());
         String before = listenerError;
         try {
             if (listener.isEmpty()) {
@@ -180,9 +180,9 @@ final class NameLearner implements Closeable {
     }
 
     void learn(List<DnsAnswer> answers) {
-        long now = nanoClock.getAsLong();
+        Duration now = clock.get();
         long evictions = state.learnt().evictions();
-        answers.forEach(answer -> state.learn(answer, now));
+        answers.forEach(answer -> state.learn(answer, now.toNanos()));
         if (state.learnt().evictions() != evictions) {
             lastEviction = Optional.of(now);
         }
@@ -209,15 +209,15 @@ final class NameLearner implements Closeable {
 
     /** The periodic check: expires addresses, and retries what has failed. */
     void check() {
-        long now = nanoClock.getAsLong();
-        if (inUse.isEmpty() && now - expiryDue >= 0) {
-            expiryDue = now + EXPIRY_INTERVAL;
-            inUse = Optional.of(connectedTo(state.learnt().expired(now)));
+        Duration now = clock.get();
+        if (inUse.isEmpty() && now.compareTo(expiryDue) >= 0) {
+            expiryDue = now.plus(EXPIRY_INTERVAL);
+            inUse = Optional.of(connectedTo(state.learnt().expired(now.toNanos())));
         }
         inUse.filter(CompletableFuture::isDone).ifPresent(lookup -> {
             inUse = Optional.empty();
             // What has expired since the lookup began was not looked up.
-            state.learnt().expire(expiryDue - EXPIRY_INTERVAL, lookup.join());
+            state.learnt().expire(expiryDue.minus(EXPIRY_INTERVAL).toNanos(), lookup.join());
             commit();
         });
         if (isActive) {
@@ -261,7 +261,7 @@ final class NameLearner implements Closeable {
                     + discoveryError);
         }
         if (lastEviction
-                .filter(at -> nanoClock.getAsLong() - at < EVICTION_REPORT)
+                .filter(at -> clock.get().minus(at).compareTo(EVICTION_REPORT) < 0)
                 .isPresent()) {
             problems.add("rules with domainNames have reached their limit of " + DnsAnswerCache.MAX_LISTED
                     + " addresses, so the oldest ones"

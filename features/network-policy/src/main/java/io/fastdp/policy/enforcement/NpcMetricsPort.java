@@ -5,8 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,22 +22,22 @@ final class NpcMetricsPort implements Closeable {
      * How long the port is left free for a controller in this node's pod to start. If the cluster has no policies, pods
      * are not watched, so the controller cannot be detected.
      */
-    private static final long STARTUP_GRACE = TimeUnit.MINUTES.toNanos(1);
+    private static final Duration STARTUP_GRACE = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(NpcMetricsPort.class);
 
     private final PolicyHost.Metrics host;
-    private final LongSupplier nanoClock;
-    private final long startTime;
+    private final Supplier<Duration> clock;
+    private final Duration startTime;
     private Optional<Closeable> served = Optional.empty();
     private final RetryTimer retry = new RetryTimer(Duration.ofSeconds(30), Duration.ofMinutes(5));
     private String lastError = "";
     private boolean wasTaken;
 
-    NpcMetricsPort(PolicyHost.Metrics host, LongSupplier nanoClock) {
+    NpcMetricsPort(PolicyHost.Metrics host, Supplier<Duration> clock) {
         this.host = host;
-        this.nanoClock = nanoClock;
-        this.startTime = nanoClock.getAsLong();
+        this.clock = clock;
+        this.startTime = clock.get();
     }
 
     /**
@@ -55,10 +54,10 @@ final class NpcMetricsPort implements Closeable {
             retry.succeeded();
             return;
         }
-        long now = nanoClock.getAsLong();
+        Duration now = clock.get();
         if (served.isPresent()
                 || (wasTaken && !hadController)
-                || (!isEnforcing && now - startTime < STARTUP_GRACE)
+                || (!isEnforcing && now.minus(startTime).compareTo(STARTUP_GRACE) < 0)
                 || (!lastError.isEmpty() && (!isEnforcing || !retry.isDue(now)))) {
             return;
         }

@@ -5,20 +5,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The queue of newly attached containers that must not start until their network policies are enforced. Confined to one
  * thread.
  */
 final class PodAdmissionQueue {
-    private final LongSupplier nanoClock;
+    private final Supplier<Duration> clock;
     private final List<Waiting> waiting = new ArrayList<>();
 
     /** Requests that wait for all earlier changes, on behalf of a pod that starts on any node. */
     private final List<CompletableFuture<Void>> barriers = new ArrayList<>();
 
-    private record Waiting(int port, long since, CompletableFuture<Void> answer) {}
+    private record Waiting(int port, Duration since, CompletableFuture<Void> answer) {}
 
     /** Decides whether one container may start. */
     interface Gate {
@@ -34,13 +34,13 @@ final class PodAdmissionQueue {
         boolean isCurrent();
     }
 
-    PodAdmissionQueue(LongSupplier nanoClock) {
-        this.nanoClock = nanoClock;
+    PodAdmissionQueue(Supplier<Duration> clock) {
+        this.clock = clock;
     }
 
     /** @param answer completed with the decision; the caller may have timed out by then */
     void add(int port, CompletableFuture<Void> answer) {
-        waiting.add(new Waiting(port, nanoClock.getAsLong(), answer));
+        waiting.add(new Waiting(port, clock.get(), answer));
     }
 
     /** @param answer completed when the kernel enforces all changes so far; the caller may have timed out by then */
@@ -58,7 +58,7 @@ final class PodAdmissionQueue {
 
     private boolean isSettled(Waiting one, Gate judge) {
         try {
-            Duration waited = Duration.ofNanos(nanoClock.getAsLong() - one.since());
+            Duration waited = clock.get().minus(one.since());
             if (!one.answer().isDone() && !judge.mayStart(one.port(), waited)) {
                 return false;
             }

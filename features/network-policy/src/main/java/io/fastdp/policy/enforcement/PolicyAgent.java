@@ -1,5 +1,6 @@
 package io.fastdp.policy.enforcement;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.watch.ClusterWatch;
@@ -49,7 +50,7 @@ public final class PolicyAgent implements PolicyControl {
     private final TaskQueue inbox;
     private final PolicyEnforcer enforcer;
     private final ConntrackReader connections;
-    private final PodAdmissionQueue admissions = new PodAdmissionQueue(System::nanoTime);
+    private final PodAdmissionQueue admissions = new PodAdmissionQueue(MonotonicTime::now);
     private final PolicyLoop loop;
 
     private PolicyAgent(
@@ -68,7 +69,7 @@ public final class PolicyAgent implements PolicyControl {
                 admissions,
                 new DropCounters(tables),
                 new BlockedPacketReader(host.kernel()),
-                new NpcMetricsPort(host.metrics(), System::nanoTime),
+                new NpcMetricsPort(host.metrics(), MonotonicTime::now),
                 watches,
                 file);
     }
@@ -85,22 +86,22 @@ public final class PolicyAgent implements PolicyControl {
             String node, PolicyOptions options, PolicyHost host, ClusterWatch watch, ApiServerClient api, Path saved) {
         NetlinkKernel kernel = host.kernel();
         TaskQueue inbox = TaskQueue.open(kernel);
-        PolicyTables tables = new RetryingPolicyTables(kernel, System::nanoTime);
+        PolicyTables tables = new RetryingPolicyTables(kernel, MonotonicTime::now);
         PolicyState state = new PolicyState(settings(node, options, kernel));
         ConntrackCleaner cleaner = ConntrackCleaner.of(kernel, host.network()::clearCache);
         PolicyEnforcer enforcer = new PolicyEnforcer(
                 state,
                 host.network(),
                 tables,
-                new TableWriter(state, tables, cleaner, System::nanoTime),
-                new ForbiddenConnectionTerminator(cleaner, options.strict(), System::nanoTime),
-                new NameLearner(state, tables, kernel, inbox::put, options.dnsServers(), System::nanoTime),
+                new TableWriter(state, tables, cleaner, MonotonicTime::now),
+                new ForbiddenConnectionTerminator(cleaner, options.strict(), MonotonicTime::now),
+                new NameLearner(state, tables, kernel, inbox::put, options.dnsServers(), MonotonicTime::now),
                 new NpcHandover(host.firewall(), inbox::put),
                 new PolicyErrorReporter(
                         node,
                         warning -> api.warn(warning, Instant.now()),
                         task -> Threads.start("fastdp-event", task),
-                        System::nanoTime));
+                        MonotonicTime::now));
         InheritedRules inherited = InheritedRules.read(tables);
         enforcer.inherit(inherited);
         ClusterPolicyFile file = new ClusterPolicyFile(saved);

@@ -9,6 +9,7 @@ import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.table.ContentHash;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,7 +20,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,10 +45,10 @@ final class PolicyErrorReporter {
     private final String node;
     private final Events events;
     private final Executor background;
-    private final LongSupplier nanoClock;
+    private final Supplier<Duration> clock;
     private final ApiBackoff backoff = new ApiBackoff(Math::random);
     /** The earliest time at which the next event may be sent. */
-    private long due;
+    private Duration due;
 
     private boolean isPermissionReported;
     private final Queue<WarningEvent> waiting = new ArrayDeque<>();
@@ -67,12 +68,12 @@ final class PolicyErrorReporter {
     }
 
     /** @param background creates one event at a time */
-    PolicyErrorReporter(String node, Events events, Executor background, LongSupplier nanoClock) {
+    PolicyErrorReporter(String node, Events events, Executor background, Supplier<Duration> clock) {
         this.node = node;
         this.events = events;
         this.background = background;
-        this.nanoClock = nanoClock;
-        this.due = nanoClock.getAsLong();
+        this.clock = clock;
+        this.due = clock.get();
     }
 
     /** Returns a new list with the first errors and the number of the others, for the status. */
@@ -182,7 +183,7 @@ final class PolicyErrorReporter {
             sending.join().ifPresent(this::postpone);
         }
         sending = CompletableFuture.completedFuture(Optional.empty());
-        if (waiting.isEmpty() || nanoClock.getAsLong() - due < 0) {
+        if (waiting.isEmpty() || clock.get().compareTo(due) < 0) {
             return;
         }
         WarningEvent next = waiting.remove();
@@ -226,7 +227,7 @@ final class PolicyErrorReporter {
     /** Requeues the event at the end, and backs off before sending the next one. */
     private void postpone(Postponed event) {
         waiting.add(event.warning());
-        due = nanoClock.getAsLong() + backoff.after(event.reason()).toNanos();
+        due = clock.get().plus(backoff.after(event.reason()));
         if (isPermissionMissing(event.reason()) && !isPermissionReported) {
             isPermissionReported = true;
             LOG.warn(

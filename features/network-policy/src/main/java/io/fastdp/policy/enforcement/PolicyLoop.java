@@ -1,5 +1,7 @@
 package io.fastdp.policy.enforcement;
 
+import com.google.common.collect.Comparators;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.netlink.nft.NftEvent;
 import io.fastdp.policy.blocked.BlockedPacketReader;
 import java.io.IOException;
@@ -18,9 +20,9 @@ import org.slf4j.LoggerFactory;
  */
 final class PolicyLoop implements Runnable {
     /** The polling interval for parts that send no notifications. */
-    private static final long CHECK_INTERVAL = Duration.ofMillis(500).toNanos();
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-    private static final long COUNTER_INTERVAL = Duration.ofSeconds(5).toNanos();
+    private static final Duration COUNTER_INTERVAL = Duration.ofSeconds(5);
     private static final int MAX_TASKS_PER_TURN = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(PolicyLoop.class);
@@ -36,8 +38,8 @@ final class PolicyLoop implements Runnable {
     private final PolicyWatches watches;
     private final ClusterPolicyFile file;
 
-    private long checkDue = System.nanoTime();
-    private long countDue = checkDue;
+    private Duration checkDue = MonotonicTime.now();
+    private Duration countDue = checkDue;
     private final SyncSchedule schedule = new SyncSchedule();
     private String fault = "";
     private long faults;
@@ -74,7 +76,7 @@ final class PolicyLoop implements Runnable {
     @Override
     public void run() {
         while (!inbox.isClosed()) {
-            List<NftEvent> notifications = inbox.await(Duration.ofNanos(untilNext()));
+            List<NftEvent> notifications = inbox.await(untilNext());
             attempt(() -> enforcer.onNftEvents(notifications));
             Optional<Runnable> task = inbox.next();
             for (int i = 1; task.isPresent(); i++) {
@@ -94,21 +96,24 @@ final class PolicyLoop implements Runnable {
         file.close();
     }
 
-    private long untilNext() {
-        long now = System.nanoTime();
-        return Math.max(0, Math.min(checkDue - now, schedule.untilDue(now)));
+    private Duration untilNext() {
+        Duration now = MonotonicTime.now();
+        Duration untilCheck = checkDue.minus(now);
+        return Comparators.max(
+                Duration.ZERO,
+                Comparators.min(untilCheck, schedule.untilDue(now).orElse(untilCheck)));
     }
 
     private void check() throws IOException {
-        long now = System.nanoTime();
-        if (now - checkDue >= 0) {
-            checkDue = now + CHECK_INTERVAL;
+        Duration now = MonotonicTime.now();
+        if (now.compareTo(checkDue) >= 0) {
+            checkDue = now.plus(CHECK_INTERVAL);
             enforcer.check();
             blocked.poll(enforcer.isEnforcing(), enforcer.explainer());
             port.reconcile(enforcer.isEnforcing(), enforcer.isIdle(), enforcer.hadController());
         }
-        if (now - countDue >= 0) {
-            countDue = now + COUNTER_INTERVAL;
+        if (now.compareTo(countDue) >= 0) {
+            countDue = now.plus(COUNTER_INTERVAL);
             drops.poll();
         }
     }
@@ -118,7 +123,7 @@ final class PolicyLoop implements Runnable {
             schedule.settled();
             return;
         }
-        long now = System.nanoTime();
+        Duration now = MonotonicTime.now();
         schedule.changed(now);
         if (!schedule.isDue(now, !admissions.isEmpty())) {
             return;

@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetryingPolicyTables implements PolicyTables {
     private final NetlinkKernel kernel;
-    private final LongSupplier nanoClock;
+    private final Supplier<Duration> clock;
     private final RetryTimer retry = new RetryTimer(Duration.ofSeconds(10), Duration.ofMinutes(5));
     private Optional<String> missingFeature = Optional.empty();
     private @Nullable KernelTables tables;
 
-    RetryingPolicyTables(NetlinkKernel kernel, LongSupplier nanoClock) {
+    RetryingPolicyTables(NetlinkKernel kernel, Supplier<Duration> clock) {
         this.kernel = kernel;
-        this.nanoClock = nanoClock;
+        this.clock = clock;
         open();
     }
 
     private void open() {
-        retry.attempted(nanoClock.getAsLong());
+        retry.attempted(clock.get());
         try {
             PolicyTables.probe(kernel, NftFamily.INET);
             tables = KernelTables.open(kernel);
@@ -48,7 +48,7 @@ final class RetryingPolicyTables implements PolicyTables {
 
     @Override
     public Optional<String> missingFeature() {
-        if (missingFeature.isPresent() && retry.isDue(nanoClock.getAsLong())) {
+        if (missingFeature.isPresent() && retry.isDue(clock.get())) {
             open();
         }
         return missingFeature;

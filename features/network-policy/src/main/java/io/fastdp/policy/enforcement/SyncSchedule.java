@@ -1,11 +1,13 @@
 package io.fastdp.policy.enforcement;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.base.retry.RetryTimer;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Schedules nftables updates for network policies: shortly after a change, so that further changes are coalesced, and
- * with exponential backoff after failures. All times are from {@link System#nanoTime}. Confined to one thread.
+ * with exponential backoff after failures. All times are from a monotonic clock. Confined to one thread.
  */
 final class SyncSchedule {
     /** Time in which successive changes are combined. */
@@ -15,17 +17,17 @@ final class SyncSchedule {
     static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
     private boolean isWaiting;
-    /** The time of the first waiting change. */
-    private long changed;
+    /** When the first waiting change has waited long enough for further ones. */
+    private Duration coalescedAt = Duration.ZERO;
 
     private boolean isFailing;
     private final RetryTimer retry = new RetryTimer(INITIAL_BACKOFF, MAX_BACKOFF);
 
     /** Records that an update is needed; repeated calls change nothing. */
-    void changed(long now) {
+    void changed(Duration now) {
         if (!isWaiting) {
             isWaiting = true;
-            changed = now;
+            coalescedAt = now.plus(COALESCING);
         }
     }
 
@@ -35,7 +37,7 @@ final class SyncSchedule {
     }
 
     /** Records the start of an attempt. */
-    void attempted(long now) {
+    void attempted(Duration now) {
         retry.attempted(now);
     }
 
@@ -52,16 +54,16 @@ final class SyncSchedule {
     }
 
     /** @param isUrgent whether to update without waiting for further changes */
-    boolean isDue(long now, boolean isUrgent) {
-        return isWaiting && (isUrgent || now - changed >= COALESCING.toNanos()) && (!isFailing || retry.isDue(now));
+    boolean isDue(Duration now, boolean isUrgent) {
+        return isWaiting && (isUrgent || now.compareTo(coalescedAt) >= 0) && (!isFailing || retry.isDue(now));
     }
 
-    /** Nanoseconds until the next attempt; negative if it is overdue, and the largest number if no change waits. */
-    long untilDue(long now) {
+    /** The time until the next attempt; negative if it is overdue, and empty if no change waits. */
+    Optional<Duration> untilDue(Duration now) {
         if (!isWaiting) {
-            return Long.MAX_VALUE;
+            return Optional.empty();
         }
-        long untilCoalesced = changed + COALESCING.toNanos() - now;
-        return isFailing ? Math.max(untilCoalesced, retry.untilDue(now)) : untilCoalesced;
+        Duration untilCoalesced = coalescedAt.minus(now);
+        return Optional.of(isFailing ? Comparators.max(untilCoalesced, retry.untilDue(now)) : untilCoalesced);
     }
 }

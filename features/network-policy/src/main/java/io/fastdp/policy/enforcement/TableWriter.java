@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ final class TableWriter {
     private final PolicyState state;
     private final PolicyTables tables;
     private final ConntrackCleaner connections;
-    private final LongSupplier nanoClock;
+    private final Supplier<Duration> clock;
     private final RetryTimer backoff = new RetryTimer(INITIAL_BACKOFF, MAX_BACKOFF);
     private final Set<InetAddress> released = new HashSet<>();
     private Set<NamespacedName> refused = Set.of();
@@ -42,11 +42,11 @@ final class TableWriter {
     private boolean hasForeignChanges;
     private long repairs;
 
-    TableWriter(PolicyState state, PolicyTables tables, ConntrackCleaner connections, LongSupplier nanoClock) {
+    TableWriter(PolicyState state, PolicyTables tables, ConntrackCleaner connections, Supplier<Duration> clock) {
         this.state = state;
         this.tables = tables;
         this.connections = connections;
-        this.nanoClock = nanoClock;
+        this.clock = clock;
     }
 
     /**
@@ -83,7 +83,7 @@ final class TableWriter {
         }
         attempt(search.refused());
         refused = search.refused();
-        backoff.attempted(nanoClock.getAsLong());
+        backoff.attempted(clock.get());
         if (!reported.equals(refused)) {
             reported = refused;
             LOG.error(
@@ -115,7 +115,7 @@ final class TableWriter {
      * memory. If it rejects them again, the tables stay as they are and the backoff grows.
      */
     void retry() throws NetlinkException {
-        long now = nanoClock.getAsLong();
+        Duration now = clock.get();
         if (refused.isEmpty() || !backoff.isDue(now)) {
             return;
         }

@@ -51,8 +51,8 @@ class NameLearnerKernelTest {
     void enforce() throws IOException {
         host = TestNamespace.create();
         host.nftables().close();
-        tables = new RetryingPolicyTables(host.kernel(), () -> now);
-        learner = new NameLearner(state, tables, host.kernel(), Runnable::run, Set.of(), () -> now);
+        tables = new RetryingPolicyTables(host.kernel(), () -> Duration.ofNanos(now));
+        learner = new NameLearner(state, tables, host.kernel(), Runnable::run, Set.of(), () -> Duration.ofNanos(now));
         feed(state, Kind.NAMESPACE, Objects.namespace("shop"));
         feed(state, Kind.POD, Objects.pod("build-0", "n1", "build", "10.32.0.2", "main"));
         feed(state, Kind.CLUSTER_POLICY, Json.read(POLICY.getBytes(StandardCharsets.UTF_8)));

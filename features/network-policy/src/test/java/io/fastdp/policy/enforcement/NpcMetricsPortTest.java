@@ -10,7 +10,7 @@ class NpcMetricsPortTest {
         throw new AssertionError("no kernel here");
     });
     private long now;
-    private final NpcMetricsPort port = new NpcMetricsPort(host, () -> now);
+    private final NpcMetricsPort port = new NpcMetricsPort(host, () -> Duration.ofNanos(now));
 
     @Test
     void portIsServedWhileNoOtherControllerNeedsIt() {

@@ -5,6 +5,7 @@ import static io.fastdp.policy.enforcement.Objects.namespace;
 import static io.fastdp.policy.enforcement.Objects.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -269,7 +270,7 @@ class PolicyAgentKernelTest {
     }
 
     private InheritedRules inKernel() {
-        try (PolicyTables tables = new RetryingPolicyTables(namespace.kernel(), System::nanoTime)) {
+        try (PolicyTables tables = new RetryingPolicyTables(namespace.kernel(), MonotonicTime::now)) {
             return InheritedRules.read(tables);
         }
     }

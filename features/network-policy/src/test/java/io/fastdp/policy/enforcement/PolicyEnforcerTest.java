@@ -154,15 +154,21 @@ class PolicyEnforcerTest {
                 state,
                 host,
                 tables,
-                new TableWriter(state, tables, new Connections(), () -> now),
-                new ForbiddenConnectionTerminator(new Connections(), options.strict(), () -> now),
-                new NameLearner(state, tables, host.asPolicyHost().kernel(), Runnable::run, Set.of(), () -> now),
+                new TableWriter(state, tables, new Connections(), () -> Duration.ofNanos(now)),
+                new ForbiddenConnectionTerminator(new Connections(), options.strict(), () -> Duration.ofNanos(now)),
+                new NameLearner(
+                        state,
+                        tables,
+                        host.asPolicyHost().kernel(),
+                        Runnable::run,
+                        Set.of(),
+                        () -> Duration.ofNanos(now)),
                 new NpcHandover(host, Runnable::run),
                 new PolicyErrorReporter(
                         NODE,
                         warning -> host.note("event on " + warning.object().name()),
                         Runnable::run,
-                        () -> now));
+                        () -> Duration.ofNanos(now)));
     }
 
     private void listed(Kind... kinds) throws IOException {

@@ -37,7 +37,7 @@ class PolicyErrorReporterTest {
                 }
             },
             Runnable::run,
-            () -> now);
+            () -> Duration.ofNanos(now));
 
     PolicyErrorReporterTest() {
         feed(state, Kind.NAMESPACE, namespace("shop"));

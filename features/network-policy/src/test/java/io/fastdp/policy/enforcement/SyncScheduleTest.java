@@ -1,5 +1,6 @@
 package io.fastdp.policy.enforcement;
 
+import static java.time.Duration.ofNanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -12,49 +13,49 @@ class SyncScheduleTest {
 
     @Test
     void changesAreCollectedFromTheFirstOneOn() {
-        times.changed(100);
-        times.changed(200);
+        times.changed(ofNanos(100));
+        times.changed(ofNanos(200));
 
-        assertThat(times.untilDue(200)).isEqualTo(COALESCING - 100);
-        assertThat(times.isDue(99 + COALESCING, false)).isFalse();
-        assertThat(times.isDue(100 + COALESCING, false)).isTrue();
+        assertThat(times.untilDue(ofNanos(200))).hasValue(ofNanos(COALESCING - 100));
+        assertThat(times.isDue(ofNanos(99 + COALESCING), false)).isFalse();
+        assertThat(times.isDue(ofNanos(100 + COALESCING), false)).isTrue();
     }
 
     @Test
     void urgentChangeIsDueAtOnce() {
-        times.changed(100);
+        times.changed(ofNanos(100));
 
-        assertThat(times.isDue(100, true)).isTrue();
+        assertThat(times.isDue(ofNanos(100), true)).isTrue();
     }
 
     @Test
     void nothingIsDueWithoutChanges() {
-        assertThat(times.isDue(0, true)).isFalse();
-        assertThat(times.untilDue(0)).isEqualTo(Long.MAX_VALUE);
+        assertThat(times.isDue(ofNanos(0), true)).isFalse();
+        assertThat(times.untilDue(ofNanos(0))).isEmpty();
     }
 
     @Test
     void aFurtherChangeDoesNotExtendTheWait() {
-        times.changed(0);
-        times.attempted(COALESCING);
+        times.changed(ofNanos(0));
+        times.attempted(ofNanos(COALESCING));
         times.succeeded();
 
-        times.changed(COALESCING + 1);
+        times.changed(ofNanos(COALESCING + 1));
 
-        assertThat(times.untilDue(COALESCING + 1)).isEqualTo(COALESCING);
+        assertThat(times.untilDue(ofNanos(COALESCING + 1))).hasValue(ofNanos(COALESCING));
     }
 
     @Test
     void pausesGrowWhileAttemptsFail() {
-        times.changed(0);
-        times.attempted(0);
+        times.changed(ofNanos(0));
+        times.attempted(ofNanos(0));
         times.failed();
-        assertThat(times.untilDue(0)).isEqualTo(FIRST_PAUSE);
-        assertThat(times.isDue(FIRST_PAUSE - 1, true)).isFalse();
+        assertThat(times.untilDue(ofNanos(0))).hasValue(ofNanos(FIRST_PAUSE));
+        assertThat(times.isDue(ofNanos(FIRST_PAUSE - 1), true)).isFalse();
 
-        times.attempted(FIRST_PAUSE);
+        times.attempted(ofNanos(FIRST_PAUSE));
         times.failed();
 
-        assertThat(times.untilDue(FIRST_PAUSE)).isEqualTo(2 * FIRST_PAUSE);
+        assertThat(times.untilDue(ofNanos(FIRST_PAUSE))).hasValue(ofNanos(2 * FIRST_PAUSE));
     }
 }
