@@ -2,6 +2,7 @@ package io.fastdp.agent.feature;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.ConnectionRouting;
+import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.TunnelReasonText;
@@ -28,7 +29,7 @@ public final class DirectRoutingFormatter {
 
     private static String share(List<Path> paths) {
         long direct = paths.stream().filter(path -> path.tunnelled().isEmpty()).count();
-        return "to " + direct + " of " + paths.size() + (paths.size() == 1 ? " peer" : " peers");
+        return "to " + direct + " of " + Plural.of(paths.size(), "peer");
     }
 
     /** What {@code fastdp status connections} adds to a connection's line, with a leading space; may be empty. */

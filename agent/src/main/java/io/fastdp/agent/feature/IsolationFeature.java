@@ -10,6 +10,7 @@ import io.fastdp.agent.flag.FlagReader;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.status.Metrics;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.text.Plural;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.NetworkAdmission;
 import io.fastdp.controller.attach.PodRef;
@@ -69,7 +70,7 @@ final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport
     public String summary(IsolationReport report, RouterReport router) {
         int networks = report.networks().size();
         int outdated = report.containersToRecreate().size();
-        return networks + (networks == 1 ? " network" : " networks") + " on this node"
+        return Plural.of(networks, "network") + " on this node"
                 + (outdated == 0 ? "" : "; containers to recreate: " + outdated);
     }
 

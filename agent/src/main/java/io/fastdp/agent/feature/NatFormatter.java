@@ -2,6 +2,7 @@ package io.fastdp.agent.feature;
 
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.Metrics;
+import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -31,7 +32,7 @@ public final class NatFormatter {
             return "off: " + nat.error().get();
         }
         long tunnelled = tunnelled(router);
-        return "on; " + tunnelled + (tunnelled == 1 ? " node" : " nodes") + " through WireGuard"
+        return "on; " + Plural.of(tunnelled, "node") + " through WireGuard"
                 + (nat.waiting().isEmpty() ? "" : ", " + nat.waiting().size() + " without a tunnel");
     }
 

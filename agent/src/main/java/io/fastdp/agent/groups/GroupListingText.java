@@ -1,12 +1,13 @@
 package io.fastdp.agent.groups;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.Strings;
 import io.fastdp.agent.groups.GroupListing.Entry;
 import io.fastdp.agent.groups.GroupListing.FloodedNode;
 import io.fastdp.agent.groups.GroupListing.SubscribedNode;
 import io.fastdp.agent.groups.GroupListing.Subscriber;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.text.Columns;
+import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.FloodReasonText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -88,9 +89,9 @@ public final class GroupListingText {
                     joined(local, entry.localCount()),
                     joined(nodes, entry.nodeCount())));
         }
-        List<String> lines = table(rows);
+        List<String> lines = Columns.align(rows, 2);
         if (shown.size() < groups.size()) {
-            lines.add("... and " + count(groups.size() - shown.size(), "more group")
+            lines.add("... and " + Plural.of(groups.size() - shown.size(), "more group")
                     + "; 'fastdp status multicast --all' lists them.");
         }
         if (!listing.complete()) {
@@ -122,18 +123,18 @@ public final class GroupListingText {
         rows.add(List.of("NODE", "SUBSCRIBERS"));
         local.forEach(subscriber -> rows.add(List.of(THIS_NODE, label(subscriber, subscriber.addresses()))));
         others.forEach(node ->
-                rows.add(List.of(label(node.name(), node.nickName()), count(node.subscribers(), "subscriber"))));
+                rows.add(List.of(label(node.name(), node.nickName()), Plural.of(node.subscribers(), "subscriber"))));
         List<String> lines = new ArrayList<>(List.of(
-                entry.group() + " has " + count(entry.subscriberCount(), "subscriber") + " on " + count(nodes, "node")
-                        + ".",
+                entry.group() + " has " + Plural.of(entry.subscriberCount(), "subscriber") + " on "
+                        + Plural.of(nodes, "node") + ".",
                 ""));
-        lines.addAll(table(rows));
+        lines.addAll(Columns.align(rows, 2));
         List<String> omitted = new ArrayList<>();
         if (local.size() < entry.localCount()) {
             omitted.add(entry.localCount() - local.size() + " more on this node");
         }
         if (others.size() < entry.nodeCount()) {
-            omitted.add(count(entry.nodeCount() - others.size(), "more node"));
+            omitted.add(Plural.of(entry.nodeCount() - others.size(), "more node"));
         }
         if (!omitted.isEmpty()) {
             lines.add("... and " + String.join(" and ", omitted) + "; 'fastdp status multicast " + entry.group()
@@ -157,7 +158,7 @@ public final class GroupListingText {
             lines.add("  " + alias.group() + ": " + joined(all ? nodes : fitting(nodes), nodes.size()));
         }
         if (shown.size() < aliases.size()) {
-            lines.add("  ... and " + count(aliases.size() - shown.size(), "more group") + "; --all lists them.");
+            lines.add("  ... and " + Plural.of(aliases.size() - shown.size(), "more group") + "; --all lists them.");
         }
         return lines;
     }
@@ -218,27 +219,5 @@ public final class GroupListingText {
 
     private static String label(Subscriber subscriber, List<String> addresses) {
         return subscriber.name() + (addresses.isEmpty() ? "" : " (" + String.join(", ", addresses) + ")");
-    }
-
-    private static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
-    }
-
-    private static List<String> table(List<List<String>> rows) {
-        int[] widths = new int[rows.get(0).size()];
-        for (List<String> row : rows) {
-            for (int column = 0; column < widths.length; column++) {
-                widths[column] = Math.max(widths[column], row.get(column).length());
-            }
-        }
-        List<String> lines = new ArrayList<>();
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int column = 0; column < widths.length; column++) {
-                line.append(Strings.padEnd(row.get(column), widths[column] + 2, ' '));
-            }
-            lines.add(line.toString().stripTrailing());
-        }
-        return lines;
     }
 }

@@ -3,6 +3,7 @@ package io.fastdp.agent.status;
 import com.google.common.collect.Iterables;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.base.text.Plural;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.ipam.AllocatorStatus;
@@ -92,14 +93,14 @@ public final class ProblemCollector {
         if (clashes > 0) {
             all.add(new Problem(
                     ProblemCode.IPAM_CONFLICT,
-                    clashes + (clashes == 1 ? " address is" : " addresses are")
+                    Plural.of(clashes, "address is", "addresses are")
                             + " in use at another peer, too: 'fastdp status ipam'"));
         }
         long unreachable = IpamFormatter.unreachableOwners(ipam);
         if (unreachable > 0) {
             all.add(new Problem(
                     ProblemCode.IPAM_OWNER_UNREACHABLE,
-                    unreachable + (unreachable == 1 ? " peer that owns" : " peers that own")
+                    Plural.of(unreachable, "peer that owns", "peers that own")
                             + " addresses cannot be reached: 'fastdp status ipam'"));
         }
     }

@@ -1,5 +1,6 @@
 package io.fastdp.ebpf;
 
+import io.fastdp.base.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ public record CacheStatus(
     public String summary() {
         return switch (state) {
             case ON ->
-                "on for " + containers + (containers == 1 ? " container" : " containers")
+                "on for " + Plural.of(containers, "container")
                         + reach()
                         + (excluded == 0 ? "" : "; " + excluded + " excluded")
                         + (filteredCards.isEmpty()

@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.container;
 
-import com.google.common.base.Strings;
 import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
@@ -11,6 +10,7 @@ import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.http.HttpReply;
+import io.fastdp.base.text.Columns;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.diagnostics.report.AllocatedAddresses;
 import io.fastdp.ipam.address.Cidr;
@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -110,16 +109,11 @@ public final class IpCommand {
             return answers.printIpam(reply);
         }
         AllocatedAddresses allocations = AllocatedAddresses.read(reply.body());
-        List<Map.Entry<String, String>> rows = new ArrayList<>();
-        allocations
-                .byIdentifier()
-                .forEach((identifier, addresses) -> rows.add(Map.entry(identifier, joined(addresses))));
-        allocations.fixed().forEach(each -> rows.add(Map.entry(each.pod(), each.addr() + " fixed, on " + each.node())));
-        allocations
-                .reserved()
-                .forEach(each -> rows.add(Map.entry(each.name(), each.addr() + " reserved on all nodes")));
-        int width = rows.stream().mapToInt(row -> row.getKey().length()).max().orElse(0);
-        rows.forEach(row -> console.out().println(Strings.padEnd(row.getKey(), width + 1, ' ') + row.getValue()));
+        List<List<String>> rows = new ArrayList<>();
+        allocations.byIdentifier().forEach((identifier, addresses) -> rows.add(List.of(identifier, joined(addresses))));
+        allocations.fixed().forEach(each -> rows.add(List.of(each.pod(), each.addr() + " fixed, on " + each.node())));
+        allocations.reserved().forEach(each -> rows.add(List.of(each.name(), each.addr() + " reserved on all nodes")));
+        Columns.align(rows, 1).forEach(console.out()::println);
         return Console.OK;
     }
 

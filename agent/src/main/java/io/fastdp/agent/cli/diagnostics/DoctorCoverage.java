@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.client.AgentTimeoutException;
+import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
 import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.rpc.RpcReply;
@@ -63,8 +64,7 @@ final class DoctorCoverage {
         if (!incomplete.isEmpty()) {
             return "Some checks timed out on " + DoctorCommand.names(incomplete) + ". The other checks found no fault.";
         }
-        String others =
-                responded.isEmpty() ? "" : " and " + responded.size() + (responded.size() == 1 ? " other" : " others");
+        String others = responded.isEmpty() ? "" : " and " + Plural.of(responded.size(), "other");
         return "Nothing is wrong with " + (includesThisNode ? "this node" + others : DoctorCommand.names(responded))
                 + ", as far as can be checked from here.";
     }

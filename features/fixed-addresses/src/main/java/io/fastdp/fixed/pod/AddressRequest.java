@@ -1,5 +1,6 @@
 package io.fastdp.fixed.pod;
 
+import io.fastdp.base.text.Plural;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
@@ -85,7 +86,7 @@ public record AddressRequest(PodRef pod, String interfaceName, List<Span> spans,
             }
             before += each.size();
         }
-        throw invalid("the list has " + before + (before == 1 ? " address" : " addresses") + ", but replica " + ordinal
+        throw invalid("the list has " + Plural.of(before, "address", "addresses") + ", but replica " + ordinal
                 + " needs at least " + (ordinal + 1L)
                 + ": add addresses to the StatefulSet's template, and delete this pod. Entries are counted from 0, even with"
                 + " spec.ordinals.start");

@@ -4,6 +4,7 @@ import com.google.common.collect.Collections2;
 import com.google.common.collect.Multimaps;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Abridged;
+import io.fastdp.base.text.Plural;
 import io.fastdp.flows.history.Gap;
 import io.fastdp.policy.explain.TextPage;
 import java.time.Instant;
@@ -36,13 +37,9 @@ public record Coverage(
         return TIME.format(time);
     }
 
-    static String counted(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
-    }
-
     /** Appends a description of the coverage to a page. */
     TextPage describe(TextPage page) {
-        page.line("History of " + counted(nodes, "node") + ", from " + shown(from) + " to " + shown(until) + " UTC."
+        page.line("History of " + Plural.of(nodes, "node") + ", from " + shown(from) + " to " + shown(until) + " UTC."
                 + (shown(allFrom).equals(shown(from)) ? "" : " The last node began at " + shown(allFrom) + "."));
         Multimaps.index(missing, Missing::reason)
                 .asMap()

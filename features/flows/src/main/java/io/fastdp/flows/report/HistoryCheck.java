@@ -9,6 +9,7 @@ import com.google.common.collect.Lists;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.base.text.Plural;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.NodeHistory;
@@ -96,13 +97,13 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
                 .line((blocked.isEmpty()
                                 ? Verdict.ALLOWED + ": all "
                                 : Verdict.BLOCKED + ": " + blocked.size() + " of ")
-                        + Coverage.counted(flows, "flow") + " in the history");
+                        + Plural.of(flows, "flow") + " in the history");
         for (Blocked each : Iterables.limit(blocked, SHOWN)) {
             FlowListing.Line flow = each.flow();
             page.line(
                             1,
                             flow.source().text() + " to " + flow.destination().text() + ", "
-                                    + flow.port().shown() + ": " + Coverage.counted(flow.count(), "connection")
+                                    + flow.port().shown() + ": " + Plural.of(flow.count(), "connection")
                                     + ", last " + Coverage.shown(flow.last()))
                     .line(2, each.direction() + ": " + each.reason());
         }
@@ -110,7 +111,7 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
             page.line(1, "and " + (blocked.size() - SHOWN) + " more (--json names them)");
         }
         if (undecided > 0) {
-            page.line("Not judged: " + Coverage.counted(undecided, "connection")
+            page.line("Not judged: " + Plural.of(undecided, "connection")
                     + " with an unknown end ('fastdp flows' lists them).");
         }
         return coverage.describe(page).toString();

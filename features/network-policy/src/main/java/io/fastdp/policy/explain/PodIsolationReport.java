@@ -3,6 +3,7 @@ package io.fastdp.policy.explain;
 import com.google.common.collect.Streams;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.text.Plural;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.policy.model.ClusterPolicy;
@@ -80,7 +81,7 @@ final class PodIsolationReport {
             page.line("Not isolated:");
             open.forEach(pod -> page.line(1, shown(pod)));
         } else {
-            page.line("Not isolated: " + open.size() + (open.size() == 1 ? " pod" : " pods") + " (--all names them)");
+            page.line("Not isolated: " + Plural.of(open.size(), "pod") + " (--all names them)");
         }
     }
 

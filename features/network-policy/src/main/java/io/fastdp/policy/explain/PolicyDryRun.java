@@ -1,6 +1,7 @@
 package io.fastdp.policy.explain;
 
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.text.Plural;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.ConnectionVerdict.Side;
@@ -194,8 +195,8 @@ record PolicyDryRun(List<Policy> policies, boolean skipsEnded) {
         if (evaluated == 0) {
             return "pods in " + namespaces() + " have no connections that pass this node";
         }
-        String all = evaluated + (evaluated == 1 ? " connection" : " connections") + " of pods in " + namespaces()
-                + " that " + (evaluated == 1 ? "passes" : "pass") + " this node";
+        String all = Plural.of(evaluated, "connection") + " of pods in " + namespaces() + " that "
+                + (evaluated == 1 ? "passes" : "pass") + " this node";
         return (count == 0 ? "all " : count + " of ") + all;
     }
 
