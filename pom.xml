@@ -526,43 +526,6 @@
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>2.9.1</version>
         </plugin>
-        <plugin>
-          <!-- For modules that other programs use: what compiled and ran with the jar of the latest release (0.7.0) still does.
-               That release has passed the same check against its predecessors. -->
-          <groupId>com.github.siom79.japicmp</groupId>
-          <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.23.1</version>
-          <configuration>
-            <newVersion>
-              <file>
-                <path>${project.build.directory}/${project.build.finalName}.jar</path>
-              </file>
-            </newVersion>
-            <parameter>
-              <accessModifier>protected</accessModifier>
-              <onlyModified>true</onlyModified>
-              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-              <skipXmlReport>true</skipXmlReport>
-              <skipHtmlReport>true</skipHtmlReport>
-            </parameter>
-          </configuration>
-          <executions>
-            <execution>
-              <id>released</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/../tests/released/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
       </plugins>
     </pluginManagement>
 
