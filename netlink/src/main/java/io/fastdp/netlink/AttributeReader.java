@@ -98,10 +98,6 @@ public final class AttributeReader {
         return buffer.getInt(start);
     }
 
-    public long u32AsLong() {
-        return Integer.toUnsignedLong(u32());
-    }
-
     public int be32() {
         require("be32", 4);
         return bigEndian().getInt(start);
@@ -155,15 +151,6 @@ public final class AttributeReader {
     /** A cursor over the attributes inside this one. */
     public AttributeReader nested() {
         return new AttributeReader(buffer());
-    }
-
-    /** A cursor over the attributes that follow a struct of this many bytes inside this one. */
-    public AttributeReader nestedAfter(int structBytes) {
-        if (length < structBytes) {
-            throw new MalformedMessageException(
-                    start, "struct in attribute " + type, length + " bytes instead of at least " + structBytes);
-        }
-        return new AttributeReader(buffer().position(structBytes));
     }
 
     private ByteBuffer bigEndian() {

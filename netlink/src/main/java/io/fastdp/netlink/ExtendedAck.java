@@ -26,11 +26,6 @@ public final class ExtendedAck {
         this.missingType = missingType;
     }
 
-    /** An extended ack with a text and nothing else. */
-    public static ExtendedAck of(String message) {
-        return new ExtendedAck(Optional.of(message), OptionalInt.empty(), OptionalInt.empty());
-    }
-
     /** Decodes the attributes that follow an error; empty if none of them is known. */
     static Optional<ExtendedAck> read(ByteBuffer attributes) {
         Optional<String> message = Optional.empty();
@@ -58,11 +53,6 @@ public final class ExtendedAck {
     /** Offset of the attribute at fault in the request, in bytes from the start of its message header. */
     public OptionalInt offset() {
         return offset;
-    }
-
-    /** Type of an attribute that the request lacks (Linux 6.1 and newer). */
-    public OptionalInt missingType() {
-        return missingType;
     }
 
     @Override

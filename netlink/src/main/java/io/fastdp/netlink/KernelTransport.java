@@ -230,11 +230,6 @@ final class KernelTransport implements NetlinkTransport {
     }
 
     @Override
-    public void leaveGroup(int group) throws NetlinkException {
-        set("leave multicast group " + group, LibC.SOL_NETLINK, LibC.NETLINK_DROP_MEMBERSHIP, group);
-    }
-
-    @Override
     public void ignore(List<MessagePattern> patterns) throws NetlinkException {
         String operation = "filter netlink notifications";
         NativeMemory program = MessagePattern.dropping(patterns);

@@ -8,7 +8,6 @@ package io.fastdp.netlink;
  * one request or event. Immutable.
  */
 public final class MalformedMessageException extends RuntimeException {
-    private final int offset;
     private final String field;
 
     /**
@@ -18,13 +17,7 @@ public final class MalformedMessageException extends RuntimeException {
      */
     public MalformedMessageException(int offset, String field, String problem) {
         super("malformed netlink message: " + field + " at offset " + offset + ": " + problem);
-        this.offset = offset;
         this.field = field;
-    }
-
-    /** Position in the buffer that was being read, in bytes. */
-    public int offset() {
-        return offset;
     }
 
     /** The field being read. */

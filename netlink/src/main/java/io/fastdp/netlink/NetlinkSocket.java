@@ -179,21 +179,7 @@ public final class NetlinkSocket implements Closeable {
      * Makes changes that take effect all together or not at all, by a protocol with transactions (nfnetlink): the first
      * and the last message frame the others. All go in one datagram.
      *
-     * @throws NetlinkException the first refusal, with the position of the refused message; nothing has changed then
-     */
-    public void transaction(String operation, List<NetlinkMessage> messages) throws NetlinkException {
-        Optional<BatchResult.Failure> refusal = attempt(operation, messages);
-        if (refusal.isPresent()) {
-            throw new NetlinkException(
-                    operation + " (step " + refusal.get().index() + ")",
-                    refusal.get().error());
-        }
-    }
-
-    /**
-     * As {@link #transaction}, with the first refusal as a value: refusals of later messages may be consequences of it.
-     *
-     * @return empty if all took effect
+     * @return empty if all took effect; otherwise the first refusal, of which later ones may be consequences
      * @throws NetlinkException if the outcome is unknown
      */
     public Optional<BatchResult.Failure> attempt(String operation, List<NetlinkMessage> messages)

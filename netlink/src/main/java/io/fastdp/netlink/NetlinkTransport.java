@@ -54,9 +54,6 @@ public interface NetlinkTransport extends Closeable {
     /** Subscribes to a multicast group by number. */
     void joinGroup(int group) throws NetlinkException;
 
-    /** Ends a subscription. */
-    void leaveGroup(int group) throws NetlinkException;
-
     /**
      * Asks the kernel not to queue notifications that match a pattern, instead of those of an earlier call. This only
      * saves work, and a transport may deliver them anyway.

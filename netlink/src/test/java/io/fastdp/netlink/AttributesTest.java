@@ -37,7 +37,6 @@ class AttributesTest {
         assertThat(step(reader, 2).u16()).isEqualTo(0xfffe);
         assertThat(step(reader, 3).be16()).isEqualTo(6784);
         assertThat(step(reader, 4).u32()).isEqualTo(-2);
-        assertThat(reader.u32AsLong()).isEqualTo(0xffff_fffeL);
         assertThat(step(reader, 5).be32()).isEqualTo(0x0a200001);
         assertThat(step(reader, 6).u64()).isEqualTo(Long.MIN_VALUE);
         assertThat(step(reader, 7).be64()).isEqualTo(0x1002);
@@ -84,18 +83,6 @@ class AttributesTest {
 
         assertThat(step(port, 4).u8()).isEqualTo(1);
         assertThat(port.next()).isFalse();
-    }
-
-    @Test
-    void nestMayBeginWithAStruct() {
-        AttributeReader reader = AttributeReader.of(new AttributeWriter()
-                .nest(1, peer -> peer.putBytes(new byte[16]).string(3, "ethwe"))
-                .toByteBuffer());
-
-        AttributeReader peer = step(reader, 1).nestedAfter(16);
-
-        assertThat(step(peer, 3).string()).isEqualTo("ethwe");
-        assertThatThrownBy(() -> reader.nestedAfter(100)).isInstanceOf(MalformedMessageException.class);
     }
 
     @Test

@@ -89,7 +89,7 @@ class HostileBytesTest {
             case 8 -> reader.ip();
             case 9 -> reader.mac();
             case 10 -> reader.bytes();
-            case 11 -> reader.nestedAfter(4);
+            case 11 -> reader.nested();
             default -> reader.buffer();
         };
     }

@@ -292,21 +292,11 @@ public record FlowMatch(List<Field> fields) {
             return add(FlowKey.EtherType.ABSENT, ALL_TYPE);
         }
 
-        /** Frames received through the tunnel with this id, outer source and outer destination. */
-        public Builder tunnel(long id, Inet4Address src, Inet4Address dst) {
-            return tunnel(id, (InetAddress) src, (InetAddress) dst);
-        }
-
         /** Frames received through any IPv4 or IPv6 tunnel with this outer source and outer destination. */
         public Builder tunnel(long id, InetAddress src, InetAddress dst) {
             return tunnel(
                     TunnelKey.builder().id(id).src(src).dst(dst).build(),
                     dst instanceof Inet4Address ? IPV4_TUNNEL_MASK : IPV6_TUNNEL_MASK);
-        }
-
-        /** Frames received through any tunnel with this outer source and outer destination. */
-        public Builder tunnel(Inet4Address src, Inet4Address dst) {
-            return tunnel((InetAddress) src, (InetAddress) dst);
         }
 
         /** Frames received through any IPv4 or IPv6 tunnel with this outer source and outer destination. */

@@ -150,16 +150,6 @@ public final class Flows {
                 .toList();
     }
 
-    /** Deletes the flows of a terse dump that have no UFID: those of other programs, or of older versions. */
-    public List<FlowFailure> deleteByKey(DatapathIndex dp, List<FlowKeys> keys) throws NetlinkException {
-        List<GenericRequest> requests = new ArrayList<>(keys.size());
-        for (FlowKeys key : keys) {
-            requests.add(OvsRequests.flow(
-                    OVS_CMD_DEL, 0, dp, attributes -> attributes.nest(OVS_FLOW_ATTR_KEY, key::writeTo)));
-        }
-        return delete(dp, requests);
-    }
-
     /** Deletes all flows. Every packet is a miss afterwards; to change flows, {@link #put} over them instead. */
     public void flush(DatapathIndex dp) throws NetlinkException {
         netlink.request("flush flows of datapath " + dp, OvsRequests.flow(OVS_CMD_DEL, 0, dp, attributes -> {}));

@@ -22,7 +22,6 @@ public final class OdpClient implements Closeable {
     private final Vports vports;
     private final Flows flows;
     private final Packets packets;
-    private final Meters meters;
 
     private OdpClient(GenericNetlink netlink) {
         this.netlink = netlink;
@@ -30,7 +29,6 @@ public final class OdpClient implements Closeable {
         vports = new Vports(netlink);
         flows = new Flows(netlink);
         packets = new Packets(netlink);
-        meters = new Meters(netlink);
     }
 
     /**
@@ -77,10 +75,6 @@ public final class OdpClient implements Closeable {
 
     public Packets packets() {
         return packets;
-    }
-
-    public Meters meters() {
-        return meters;
     }
 
     /** Ends requests that are waiting. Idempotent. */

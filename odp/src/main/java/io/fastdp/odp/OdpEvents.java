@@ -21,7 +21,7 @@ import java.util.Optional;
  * Receives the kernel's notifications about Open vSwitch datapaths and vports. Subscribe first, then list datapaths and
  * vports, then apply the events.
  *
- * <p>Threading: {@link #receive} by one thread; {@link #wake} and {@link #close} by any.
+ * <p>Threading: {@link #receive} by one thread; {@link #close} by any.
  */
 public final class OdpEvents implements Closeable {
     private final NetlinkSubscription subscription;
@@ -65,7 +65,7 @@ public final class OdpEvents implements Closeable {
      * Waits for events.
      *
      * @param timeout zero or less to poll without waiting
-     * @return in order; empty on timeout or {@link #wake}
+     * @return in order; empty on timeout
      * @throws io.fastdp.netlink.NetlinkClosedException after {@link #close}
      */
     public List<OdpEvent> receive(Duration timeout) throws NetlinkException {
@@ -91,11 +91,6 @@ public final class OdpEvents implements Closeable {
                             : new OdpEvent.VportChanged(vport, requester));
         }
         return Optional.empty();
-    }
-
-    /** Makes a {@link #receive} that is waiting return empty. */
-    public void wake() {
-        subscription.wake();
     }
 
     /** Ends a {@link #receive} that is waiting. Idempotent. */

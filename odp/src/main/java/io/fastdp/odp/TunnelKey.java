@@ -81,11 +81,6 @@ public record TunnelKey(
         return builder().id(-1).src(ALL_ONES).dst(ALL_ONES).build();
     }
 
-    /** The mask that matches source and destination exactly and lets everything else vary. */
-    public static TunnelKey exactAddresses() {
-        return builder().src(ALL_ONES).dst(ALL_ONES).build();
-    }
-
     public boolean dontFragment() {
         return flags.contains(TunnelFlag.DONT_FRAGMENT);
     }
@@ -106,20 +101,6 @@ public record TunnelKey(
     /** Whether nothing is set. */
     public boolean isZero() {
         return equals(NONE);
-    }
-
-    /** A builder that starts from this value. */
-    public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.id = id;
-        builder.src = src;
-        builder.dst = dst;
-        builder.tos = tos;
-        builder.ttl = ttl;
-        builder.flags.addAll(flags);
-        builder.ports = ports;
-        builder.options = options;
-        return builder;
     }
 
     /** The bits of this that the mask has too. */

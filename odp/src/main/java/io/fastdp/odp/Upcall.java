@@ -40,19 +40,6 @@ public record Upcall(
         packet = packet.asReadOnlyBuffer();
     }
 
-    /** A miss with nothing but key and packet. */
-    public static Upcall miss(DatapathIndex datapath, FlowKeys key, ByteBuffer packet) {
-        return new Upcall(
-                Type.MISS,
-                datapath,
-                key,
-                packet,
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                OptionalInt.empty());
-    }
-
     /** A read-only view with position 0. */
     @Override
     public ByteBuffer packet() {

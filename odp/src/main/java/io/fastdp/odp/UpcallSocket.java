@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>If its receive buffer is full, the kernel drops packets and counts them as lost in {@link Datapath.Stats}. No
  * exception reports that.
  *
- * <p>Threading: {@link #receive} by one thread; {@link #wake}, {@link #close} and the counters by any.
+ * <p>Threading: {@link #receive} by one thread; {@link #close} and the counters by any.
  */
 public final class UpcallSocket implements Closeable {
     /** About 13 000 small packets, since the kernel counts its own memory. */
@@ -68,7 +68,7 @@ public final class UpcallSocket implements Closeable {
      * Waits for packets and takes all that one system call gives.
      *
      * @param timeout zero or less to poll without waiting
-     * @return in the order of arrival; empty on timeout or {@link #wake}
+     * @return in the order of arrival; empty on timeout
      * @throws io.fastdp.netlink.NetlinkClosedException after {@link #close}
      */
     public List<Upcall> receive(Duration timeout) throws NetlinkException {
@@ -92,11 +92,6 @@ public final class UpcallSocket implements Closeable {
     /** How many datagrams could not be decoded, and were dropped. */
     public long malformed() {
         return malformed.get();
-    }
-
-    /** Makes a {@link #receive} that is waiting return empty. */
-    public void wake() {
-        transport.wake();
     }
 
     /** Ends a {@link #receive} that is waiting. Idempotent. */

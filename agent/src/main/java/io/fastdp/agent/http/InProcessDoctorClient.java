@@ -3,7 +3,6 @@ package io.fastdp.agent.http;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.base.concurrent.Futures;
-import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.StatusSource;
@@ -34,11 +33,6 @@ public record InProcessDoctorClient(AgentControl agent) implements StatusSource 
     @Override
     public Optional<RouterReport.MacOwner> ownerOf(MacAddress mac) {
         return agent.status().router().ownerOf(mac);
-    }
-
-    @Override
-    public List<Problem> problems(AgentReport report) {
-        return report.problems().orElseThrow();
     }
 
     @Override

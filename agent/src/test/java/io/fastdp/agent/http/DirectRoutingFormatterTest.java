@@ -22,7 +22,7 @@ class DirectRoutingFormatterTest {
     private static final AgentStatus MIXED = DirectStatuses.with(
             DirectStatuses.direct(2, false),
             DirectStatuses.tunnelled(3, false, TunnelReason.PROBES_LOST),
-            DirectStatuses.tunnelled(2, true, TunnelReason.FORWARDING_OFF),
+            DirectStatuses.tunnelled(2, true, TunnelReason.PROBES_LOST),
             DirectStatuses.direct(3, true));
 
     @Test
@@ -41,7 +41,7 @@ class DirectRoutingFormatterTest {
 
         String page = StatusText.connections(new StatusBuilder(MIXED).with(only).build());
 
-        assertThat(page).contains("(node2) mtu=1450 tunnel=IP forwarding is off\n", "(node3) mtu=1438 direct reason=");
+        assertThat(page).contains("(node2) mtu=1450 tunnel=probes get no reply\n", "(node3) mtu=1438 direct reason=");
     }
 
     @ParameterizedTest
@@ -90,7 +90,7 @@ class DirectRoutingFormatterTest {
                         "00:00:00:00:00:02",
                         6,
                         false,
-                        Optional.of(TunnelReason.FORWARDING_OFF),
+                        Optional.of(TunnelReason.PROBES_LOST),
                         Optional.of("eth0"),
                         0,
                         0));

@@ -120,15 +120,12 @@ class ReportRoundTripTest {
     @Test
     void hostAndProblemsAreReadWhole() throws IOException {
         AgentReport report = ReportReader.parse(written());
-        StatusSource agent = new ReportReader("", page -> {
-            throw new AssertionError("asked for " + page);
-        });
 
         assertThat(report.host()).contains(StatusBuilder.HOST);
         assertThat(report.ipv6()).contains(IPV6);
         assertThat(report.dnsAddress()).contains("172.17.0.1:53");
         assertThat(report.sleeveOnly()).contains(List.of(SkipReason.Code.OPENVSWITCH_MISSING));
-        assertThat(agent.problems(report))
+        assertThat(report.problems().orElseThrow())
                 .contains(SILENCE)
                 .extracting(Problem::code)
                 .containsExactly(

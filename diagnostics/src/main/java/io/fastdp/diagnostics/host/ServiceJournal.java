@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Reads from the systemd journal why the agent's service failed. */
 public final class ServiceJournal {
-    /** Earlier releases also print the time into the journal. */
+    /** The journal may still hold lines of earlier releases, which begin with the time. */
     private static final Pattern FATAL = Pattern.compile("FATA: (?:[0-9/]{10} [0-9:.]+ )?(.*)");
 
     private ServiceJournal() {}

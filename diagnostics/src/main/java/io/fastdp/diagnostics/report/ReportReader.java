@@ -5,18 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.primitives.Doubles;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
-import io.fastdp.base.log.Problem;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads an agent's status from its HTTP API. It accepts the reports of every fastdp release and of Weave Net. A
+ * Reads an agent's status from its HTTP API. It accepts the reports of fastdp and of Weave Net. A
  * required key that is missing or has the wrong type is an error. Unknown keys and codes, which a newer agent may add,
  * are tolerated.
  */
@@ -64,14 +62,9 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
         }
     }
 
-    /** Converts the report of an agent that predates codes, by deriving the router's codes from its texts. */
+    /** Converts a report of Weave Net's router, by deriving the codes of its connections from their texts. */
     private static JsonField withCodes(JsonField root) {
         JsonField router = root.get("Router");
-        JsonField mtu = router.get("PodMTU");
-        if (!mtu.isMissing()) {
-            boolean isBlackHole = LegacyText.isBlackHole(mtu.get("Reason").string());
-            router = router.with("PodMTU", mtu.with("BlackHole", isBlackHole).value());
-        }
         if (router.get("Connections").isList()) {
             router = router.with("Connections", router.get("Connections").list(ReportReader::connectionWithCodes));
         }
@@ -85,12 +78,9 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
                     .with("Failure", LegacyText.failure(plain.info()).name())
                     .value();
         }
-        JsonField named = LegacyText.peer(plain.info())
+        return LegacyText.peer(plain.info())
                 .map(peer -> connection.with("Name", peer.name()).with("NickName", peer.nickName()))
-                .orElse(connection);
-        return plain.fallbackText()
-                .map(text -> named.with("Fallback", LegacyText.fallback(text).name()))
-                .orElse(named)
+                .orElse(connection)
                 .value();
     }
 
@@ -132,14 +122,6 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
     @Override
     public Optional<RouterReport.MacOwner> ownerOf(MacAddress mac) throws IOException {
         return parse(agent.get(PATH_WITH_MAC + mac)).router().ownerOf(mac);
-    }
-
-    /** An agent that predates codes shows its problems only on its text pages. */
-    @Override
-    public List<Problem> problems(AgentReport report) throws IOException {
-        return report.problems().isPresent()
-                ? report.problems().get()
-                : LegacyText.problems(agent.get("/status"), agent.get("/live"));
     }
 
     @Override

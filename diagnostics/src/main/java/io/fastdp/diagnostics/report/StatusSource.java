@@ -1,9 +1,7 @@
 package io.fastdp.diagnostics.report;
 
-import io.fastdp.base.log.Problem;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,9 +37,6 @@ public interface StatusSource {
 
     /** Returns the peer at which a MAC address is located. */
     Optional<RouterReport.MacOwner> ownerOf(MacAddress mac) throws IOException;
-
-    /** Returns the problems of the agent from which this report came. */
-    List<Problem> problems(AgentReport report) throws IOException;
 
     /** Returns the values of those counters that the agent has. */
     Map<Counter, Long> counters() throws IOException;

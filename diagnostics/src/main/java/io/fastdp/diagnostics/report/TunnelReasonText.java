@@ -20,7 +20,6 @@ public final class TunnelReasonText {
             case ENCRYPTED -> "the connection is encrypted";
             case OTHER_SEGMENT -> "the peer is not on this node's Ethernet segment";
             case NOT_OFFERED -> "the peer has not offered a route";
-            case FORWARDING_OFF -> "IP forwarding is off";
             case PROBING -> "the first probes are under way";
             case PROBES_LOST -> "probes get no reply";
             case STATEFUL_FILTER -> "a stateful filter is between the nodes";

@@ -5,7 +5,6 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.Route;
-import io.fastdp.netlink.route.RouteEntry;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
@@ -105,7 +104,7 @@ public final class ServiceRoutes {
      * address nor on masquerading.
      *
      * <p>The routes lead to the bridge, so containers that have an address in a Service range stay reachable. A route
-     * over another device would also keep Weave Net and earlier releases from starting.
+     * over another device would also keep Weave Net from starting.
      *
      * <p>Beside an operator's route into a range, the route is added even if no source is known, for {@link #rangesOf}.
      */
@@ -139,34 +138,22 @@ public final class ServiceRoutes {
                 && range.contains(route.destination().address());
     }
 
-    /** Earlier releases used the default metric. Such a route is deleted only after its successor exists. */
     private void reconcileHost(List<Route> routes, Map<IpPrefix, Route> wanted) throws NetlinkException {
-        List<RouteEntry> obsolete = ownEntries(routes).stream()
-                .filter(entry -> entry.priority() != HOST_METRIC || !wanted.containsKey(entry.destination()))
-                .toList();
         for (Route next : wanted.values()) {
-            if (!obsolete.isEmpty() || !routes.contains(next)) {
+            if (!routes.contains(next)) {
                 host.routes().replace(next, HOST_METRIC);
             }
         }
-        for (RouteEntry entry : obsolete) {
-            host.routes()
-                    .delete(route(entry.destination(), bridge, Optional.empty(), Optional.empty()), entry.priority());
+        for (Route present : routes) {
+            if (isOwn(present, bridge) && !wanted.containsKey(present.destination())) {
+                host.routes()
+                        .delete(route(present.destination(), bridge, Optional.empty(), Optional.empty()), HOST_METRIC);
+            }
         }
     }
 
-    /** Reads the agent's routes on the host with their metrics, which a {@link Route} lacks. */
-    private List<RouteEntry> ownEntries(List<Route> routes) throws NetlinkException {
-        Map<Boolean, InetAddress> versions = new HashMap<>();
-        rangesOf(routes).forEach(range -> versions.put(range.isIpv6(), range.address()));
-        List<RouteEntry> own = new ArrayList<>();
-        for (InetAddress version : versions.values()) {
-            host.routes().entries(version).stream()
-                    .filter(entry -> entry.protocol() == PROTOCOL && entry.table() == Route.MAIN_TABLE)
-                    .filter(entry -> entry.link().equals(Optional.of(bridge.index())))
-                    .forEach(own::add);
-        }
-        return own;
+    private static boolean isOwn(Route route, Link link) {
+        return route.protocol() == PROTOCOL && route.link().equals(Optional.of(link.index()));
     }
 
     /** The source address of the route that the host would take without the bridge; usually the default route. */
@@ -202,7 +189,7 @@ public final class ServiceRoutes {
 
     private static void reconcile(RouteNetlink kernel, Link link, Map<IpPrefix, Route> wanted) throws NetlinkException {
         for (Route present : routes(kernel)) {
-            if (present.protocol() == PROTOCOL && present.link().equals(Optional.of(link.index()))) {
+            if (isOwn(present, link)) {
                 Route next = wanted.remove(present.destination());
                 if (next == null) {
                     kernel.routes().delete(present);

@@ -18,7 +18,7 @@ public final class ProgramVersion {
 
     private ProgramVersion() {}
 
-    /** One word, such as {@code 0.4.0+g3b79c602} or {@code 0.4.1-alpha.20261227050723.1.g9d0faf6c}. */
+    /** One word, such as {@code 0.7.0+ga2795e58} or {@code 0.7.1-alpha.20270105050723.1.g9d0faf6c}. */
     public static String text() {
         return TEXT;
     }

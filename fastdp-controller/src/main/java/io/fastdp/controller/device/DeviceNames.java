@@ -34,14 +34,14 @@ public final class DeviceNames {
     public static final String CAPTURE = "vethwe-pcap";
 
     /**
-     * Takes the place of {@link #CAPTURE} for type {@link BridgeType#VXLAN}, and is the parent of all tunnels. Every other type, also
-     * of an earlier release, replaces this pair, and the kernel removes the tunnels with it.
+     * Takes the place of {@link #CAPTURE} for type {@link BridgeType#VXLAN}, and is the parent of all tunnels. Every
+     * other type replaces this pair, and the kernel removes the tunnels with it.
      */
     public static final String TUNNEL_PARENT = "vethwe-tunnels";
 
     /**
      * A device that exists for a moment, to see whether the kernel can make it. On a node whose VXLAN vports are netdev
-     * vports, it is an alternative name of {@link #CAPTURE} instead (ADR 58).
+     * vports, the release 0.7.0 leaves this as an alternative name of {@link #CAPTURE}.
      */
     public static final String PROBE = PREFIX + "-probe";
 

@@ -490,7 +490,7 @@ public final class KernelProgrammer implements AutoCloseable {
 
     /**
      * Leaves IPsec policies in place of the filter. Without its owner, the filter would not survive a reload of the
-     * firewall, and an agent of an earlier release would neither update nor remove it.
+     * firewall.
      */
     private void replaceSenderFilter() throws NetlinkException {
         if (senders.isInstalled() && encryption != null) {

@@ -62,7 +62,7 @@ public final class OverlaySwitch implements Overlay {
     private static final String FASTDP = NeighbourConnection.Carrier.FASTDP.text();
     private static final String SLEEVE = NeighbourConnection.Carrier.SLEEVE.text();
 
-    /** A secondary network offers its overlays under other names, so that earlier releases refuse it as well. */
+    /** A secondary network offers its overlays under other names, so that Weave Net refuses it as well. */
     private static final String SECONDARY_PREFIX = "secondary-";
 
     private static final Logger LOG = LoggerFactory.getLogger(OverlaySwitch.class);

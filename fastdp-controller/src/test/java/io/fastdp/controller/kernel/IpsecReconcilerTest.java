@@ -81,7 +81,7 @@ class IpsecReconcilerTest {
     }
 
     private List<Association> inKernel() throws NetlinkException {
-        return ipsec.associations().stream()
+        return ipsec.allAssociations().stream()
                 .map(InstalledAssociation::association)
                 .toList();
     }
@@ -92,7 +92,7 @@ class IpsecReconcilerTest {
 
         assertThat(kernel.changes()).containsExactly("+policy", "+policy", "+sa");
         assertThat(events).containsExactly(new AgentEvent.AssociationsInstalled(ImmutableSet.of(in(0x1000))));
-        assertThat(ipsec.policies()).containsExactlyInAnyOrderElementsOf(plan().policies());
+        assertThat(ipsec.allPolicies()).containsExactlyInAnyOrderElementsOf(plan().policies());
     }
 
     @Test
@@ -143,7 +143,7 @@ class IpsecReconcilerTest {
         table.audit();
 
         assertThat(inKernel()).isEmpty();
-        assertThat(ipsec.policies()).isEmpty();
+        assertThat(ipsec.allPolicies()).isEmpty();
     }
 
     @Test
@@ -151,13 +151,13 @@ class IpsecReconcilerTest {
         table.want(plan(in(0x1000), out(0x1001)));
         table.want(EncryptionPlan.NOTHING);
 
-        assertThat(ipsec.policies()).hasSize(2);
+        assertThat(ipsec.allPolicies()).hasSize(2);
 
         table.want(new EncryptionPlan(ImmutableSet.of(), ImmutableMap.of(), ImmutableSet.of(), plan().policies())
                 .with(ImmutableSet.of())
                 .betweenHosts());
 
-        assertThat(ipsec.policies()).isEmpty();
+        assertThat(ipsec.allPolicies()).isEmpty();
         assertThat(inKernel()).as("ESP packets may still arrive").contains(in(0x1000));
     }
 
@@ -204,7 +204,7 @@ class IpsecReconcilerTest {
     void policiesAgainstPlaintextSurviveARestartAndEndWithThePassword() throws NetlinkException {
         CleartextAllowlist trusted = new CleartextAllowlist(ImmutableSet.of(new Network(PEER, 24)));
         table.want(EncryptionPlan.NOTHING.with(trusted.policies(Set.of(6784, 7784), Network.ANY)));
-        assertThat(ipsec.policies()).hasSize(4);
+        assertThat(ipsec.allPolicies()).hasSize(4);
         kernel.changes();
 
         IpsecReconciler next = new IpsecReconciler(InstalledIpsec.read(ipsec), events::add, () -> now);
@@ -212,7 +212,7 @@ class IpsecReconcilerTest {
         assertThat(kernel.changes()).as("before anything is wanted").isEmpty();
 
         next.want(EncryptionPlan.NOTHING.with(CleartextAllowlist.ALL.policies(Set.of(6784, 7784), Network.ANY)));
-        assertThat(ipsec.policies()).isEmpty();
+        assertThat(ipsec.allPolicies()).isEmpty();
     }
 
     @Test
@@ -228,7 +228,7 @@ class IpsecReconcilerTest {
         next.audit();
 
         assertThat(inKernel()).containsExactly(foreign);
-        assertThat(ipsec.policies()).containsExactly(foreignPolicy);
+        assertThat(ipsec.allPolicies()).containsExactly(foreignPolicy);
     }
 
     @Test
@@ -240,7 +240,7 @@ class IpsecReconcilerTest {
         table.audit();
 
         assertThat(inKernel()).containsExactlyInAnyOrder(in(0x1000), out(0x1001));
-        assertThat(ipsec.policies()).hasSize(2);
+        assertThat(ipsec.allPolicies()).hasSize(2);
         assertThat(events).containsExactly(new AgentEvent.AssociationsUsed(ImmutableMap.of()));
     }
 
@@ -292,7 +292,7 @@ class IpsecReconcilerTest {
 
         table.want(plan());
 
-        assertThat(ipsec.policies()).containsExactlyInAnyOrderElementsOf(plan().policies());
+        assertThat(ipsec.allPolicies()).containsExactlyInAnyOrderElementsOf(plan().policies());
         assertThat(events).isEmpty();
     }
 

@@ -373,7 +373,7 @@ class KeyRenewalWalkTest {
 
         /** In the order in which the kernel got them. */
         List<Spi> encryptsBy() throws NetlinkException {
-            return ipsec.associations().stream()
+            return ipsec.allAssociations().stream()
                     .map(InstalledAssociation::association)
                     .filter(each -> each.sender().equals(address(number)))
                     .map(each -> each.spi())
@@ -381,7 +381,7 @@ class KeyRenewalWalkTest {
         }
 
         Set<Spi> decrypts() throws NetlinkException {
-            return ipsec.associations().stream()
+            return ipsec.allAssociations().stream()
                     .map(InstalledAssociation::association)
                     .filter(each -> each.receiver().equals(address(number)))
                     .map(each -> each.spi())

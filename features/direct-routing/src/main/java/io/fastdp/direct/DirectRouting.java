@@ -39,7 +39,6 @@ public final class DirectRouting implements Closeable {
     private final OfferChannel offers;
     private final DirectSession.Totals totals = new DirectSession.Totals();
     private final SupervisedLoop loop;
-    private boolean hasCheckedFormerRoutes;
     private final long origin = System.nanoTime();
 
     private volatile DirectRoutingStatus status;
@@ -78,10 +77,6 @@ public final class DirectRouting implements Closeable {
 
     /** Runs one session, and leaves all packets in the tunnel afterwards. */
     private void run() throws IOException, InterruptedException {
-        if (!hasCheckedFormerRoutes) {
-            Retirement.removeFormerRoutes(kernel);
-            hasCheckedFormerRoutes = true;
-        }
         while (loop.nextRound()) {
             Optional<Inet4Address> probeAddress = usableProbeAddress();
             if (probeAddress.isPresent()) {

@@ -3,7 +3,6 @@ package io.fastdp.direct;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.direct.kernel.DirectKernel;
-import io.fastdp.direct.kernel.FormerRoutes;
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.Closeable;
@@ -28,7 +27,6 @@ public final class Retirement {
      * @param removed is called when nothing is left, at once if there was nothing
      */
     public static Optional<Closeable> start(NetlinkKernel kernel, OpenProblems problems, Runnable removed) {
-        removeFormerRoutes(kernel);
         try {
             if (!DirectKernel.isInstalled(kernel)) {
                 removed.run();
@@ -50,19 +48,6 @@ public final class Retirement {
             removed.run();
             LOG.info("Removed the rules and the port of direct routing, which is now off");
             loop.stop();
-        }
-    }
-
-    /** Removes what an agent of an earlier release has left. Its peers have stopped sending when it disconnected. */
-    static void removeFormerRoutes(NetlinkKernel kernel) {
-        try {
-            if (FormerRoutes.remove(kernel)) {
-                LOG.info("Removed the routes and rules that an earlier release used for direct routing");
-            }
-        } catch (IOException e) {
-            LOG.warn(
-                    "Unable to remove the routes of an earlier release's direct routing; the next start retries: {}",
-                    e.getMessage());
         }
     }
 }

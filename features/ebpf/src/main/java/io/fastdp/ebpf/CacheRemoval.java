@@ -40,7 +40,7 @@ public final class CacheRemoval {
             if (!e.is(Errno.EPERM)) {
                 throw e;
             }
-            // The removal manifests of earlier releases lack the capability.
+            // The caller lacks the capability, which the rest of a removal does not need.
             LOG.warn("Unable to remove eBPF programs, which have no effect without an agent: {}", e.getMessage());
             return List.of();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.netlink.TestNamespace;
 import io.fastdp.netlink.conntrack.ConnectionFilter;
 import io.fastdp.netlink.conntrack.ConntrackNetlink;
+import io.fastdp.netlink.conntrack.TcpEntry;
 import io.fastdp.netlink.conntrack.TrackedConnection;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -44,11 +45,14 @@ class TrackedEntriesKernelTest {
                 });
 
                 Map<Integer, String> entries = new HashMap<>();
-                conntrack.forEachEstablished(
-                        0,
-                        (connection, left) -> entries.put(
-                                connection.original().destinationPort(),
-                                left.toHours() / 100 + " " + Integer.toHexString(connection.mark())));
+                conntrack.forEachTcp(0, entry -> {
+                    if (entry.state() == TcpEntry.State.ESTABLISHED) {
+                        entries.put(
+                                entry.connection().original().destinationPort(),
+                                entry.timeout().toHours() / 100 + " "
+                                        + Integer.toHexString(entry.connection().mark()));
+                    }
+                });
                 assertThat(entries)
                         .isEqualTo(
                                 Map.of(first.getPort(), "1 8000001", second.getPort(), "0 1", third.getPort(), "0 0"));

@@ -65,7 +65,7 @@ final class RemoteOwners {
     }
 
     /**
-     * An earlier release does not say which addresses it has allocated. Those of its bridge count, and those from which a
+     * The addresses of a node whose announcement has not arrived. Those of its bridge count, and those from which a
      * container's MAC address is derived.
      */
     private static RankedAddresses infer(PeerName node, Collection<EndpointClaim> claims) {

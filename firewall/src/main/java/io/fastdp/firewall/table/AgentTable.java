@@ -38,8 +38,6 @@ public enum AgentTable {
     DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
     /** Stands in for the egress hook on kernels that lack it, and keeps conntrack off an uplink that is a bridge. */
     DIRECT_ON_BRIDGE("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
-    /** Only the releases up to 0.5.0 create these tables. */
-    FORMER_DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, IP, IP6),
     SOURCES("fastdp-sources", Scope.DATA_PATH, Protection.AUDIT, BRIDGE, NETDEV),
     MULTICAST("fastdp-multicast", Scope.DATA_PATH, Protection.TEMPORARY_OWNER, INET),
     EBPF("fastdp-ebpf", Scope.DATA_PATH, Protection.AUDIT, INET),

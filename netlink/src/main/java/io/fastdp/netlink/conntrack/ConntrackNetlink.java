@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -53,20 +52,7 @@ public final class ConntrackNetlink implements Closeable {
         });
     }
 
-    /**
-     * Passes on the established TCP connections that have all these bits in their mark, each with the time until its
-     * entry expires. The limits are those of {@link #forEach}.
-     */
-    public void forEachEstablished(int markBits, BiConsumer<TrackedConnection, Duration> connections)
-            throws NetlinkException {
-        forEachTcp(markBits, entry -> {
-            if (entry.state() == TcpEntry.State.ESTABLISHED) {
-                connections.accept(entry.connection(), entry.timeout());
-            }
-        });
-    }
-
-    /** Like {@link #forEachEstablished}, for TCP connections in any state. */
+    /** Passes on the TCP connections that have all these bits in their mark. The limits are those of {@link #forEach}. */
     public void forEachTcp(int markBits, Consumer<TcpEntry> entries) throws NetlinkException {
         streamTcp("list marked connections", ConntrackCodec.requestMarked(markBits), entries);
     }

@@ -30,10 +30,6 @@ public record TuplePattern(
         return new TuplePattern(source, destination, protocol, OptionalInt.of(port), destinationPort);
     }
 
-    public TuplePattern toPort(int port) {
-        return new TuplePattern(source, destination, protocol, sourcePort, OptionalInt.of(port));
-    }
-
     /** Whether a tuple matches. */
     public boolean matches(ConnectionTuple tuple) {
         return fits(source, tuple.source())

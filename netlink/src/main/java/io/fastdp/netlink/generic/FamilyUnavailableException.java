@@ -5,15 +5,8 @@ import io.fastdp.netlink.NetlinkException;
 
 /** Thrown if the kernel has no generic netlink family of this name, and no module for it could be loaded. */
 public final class FamilyUnavailableException extends NetlinkException {
-    private final String family;
 
     public FamilyUnavailableException(String operation, String family) {
         super(operation + ": the kernel has no generic netlink family " + family, Errno.ENOENT);
-        this.family = family;
-    }
-
-    /** The name that was looked for. */
-    public String family() {
-        return family;
     }
 }

@@ -36,12 +36,7 @@ public record NftChain(String name, Optional<Base> base) {
         return at(hook, priority, /* drops= */ false, name);
     }
 
-    /** Whether forwarded IPv4 packets traverse this chain in the given table. */
-    public boolean forwardsIpv4(TableName table) {
-        return forwards(NftFamily.IP, table);
-    }
-
-    /** Like {@link #forwardsIpv4}, for packets of {@link NftFamily#IP} or {@link NftFamily#IP6}. */
+    /** Whether forwarded packets of {@link NftFamily#IP} or {@link NftFamily#IP6} traverse this chain in the given table. */
     public boolean forwards(NftFamily packets, TableName table) {
         return (table.family() == packets || table.family() == NftFamily.INET)
                 && base.filter(at -> at.hook() == NftHook.FORWARD).isPresent();

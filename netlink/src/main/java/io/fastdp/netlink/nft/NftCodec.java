@@ -20,11 +20,6 @@ final class NftCodec {
         return NetfilterMessage.body(family, 0);
     }
 
-    /** The messages between begin and end make one transaction. */
-    static List<NetlinkMessage> transaction(List<NetlinkMessage> changes) {
-        return transaction(changes, 0);
-    }
-
     /** A transaction that is refused if the tables have another generation; 0 accepts any. */
     static List<NetlinkMessage> transaction(List<NetlinkMessage> changes, int generation) {
         AttributeWriter begin = NetfilterMessage.body(Nft.NFPROTO_UNSPEC, Nft.NFNL_SUBSYS_NFTABLES);
@@ -40,13 +35,6 @@ final class NftCodec {
                 NetfilterMessage.body(Nft.NFPROTO_UNSPEC, Nft.NFNL_SUBSYS_NFTABLES)
                         .toByteBuffer()));
         return all;
-    }
-
-    static NetlinkMessage deleteTable(String name) {
-        return new TableChanges(new TableName(NftFamily.IP, name))
-                .deleteTable()
-                .messages()
-                .get(0);
     }
 
     static AttributeWriter elements(int family, String table, String set) {
@@ -97,13 +85,6 @@ final class NftCodec {
             userData.position(userData.position() + length);
         }
         return "";
-    }
-
-    /** A rule of this table; empty if it is of another. */
-    @SuppressWarnings("deprecation")
-    static Optional<InstalledTable.Rule> readRule(String table, ByteBuffer payload) {
-        return readWholeRule(table, payload)
-                .map(read -> new InstalledTable.Rule(read.chain(), read.rule().expressions()));
     }
 
     /** Empty if the family is unknown. */
@@ -168,21 +149,6 @@ final class NftCodec {
         }
         return new NftSet(
                 name, FieldType.of(types), (flags & Nft.NFT_SET_INTERVAL) != 0, (flags & Nft.NFT_SET_MAP) != 0);
-    }
-
-    /** The elements of a set, in the kernel's form. */
-    static List<ByteBuffer> readElements(ByteBuffer payload) {
-        AttributeReader from = NetfilterMessage.attributes(payload);
-        List<ByteBuffer> elements = new ArrayList<>();
-        while (from.next()) {
-            if (from.type() == Nft.NFTA_SET_ELEM_LIST_ELEMENTS) {
-                AttributeReader list = from.nested();
-                while (list.next()) {
-                    elements.add(list.buffer());
-                }
-            }
-        }
-        return elements;
     }
 
     /** Empty if the object is no counter. */

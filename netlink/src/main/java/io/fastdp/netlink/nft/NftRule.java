@@ -6,7 +6,6 @@ import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
-import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,28 +171,6 @@ public record NftRule(List<NftExpression> expressions, String comment) {
             return add(
                     NftExpression.meta(key),
                     NftExpression.compare(is, FieldValue.name(device).octets()));
-        }
-
-        /**
-         * Matches packets whose source is in the network, or those whose source is not.
-         *
-         * @deprecated It is limited to IPv4. Use {@link #source(IpPrefix, boolean)}.
-         */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester")
-        public Builder source(Inet4Address network, int prefixLength, boolean is) {
-            return source(new IpPrefix(network, prefixLength), is);
-        }
-
-        /**
-         * Matches packets whose destination is in the network, or those whose destination is not.
-         *
-         * @deprecated It is limited to IPv4. Use {@link #destination(IpPrefix, boolean)}.
-         */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester")
-        public Builder destination(Inet4Address network, int prefixLength, boolean is) {
-            return destination(new IpPrefix(network, prefixLength), is);
         }
 
         /** Matches the source against a network of either IP version, which the packet must have. */
@@ -460,10 +437,6 @@ public record NftRule(List<NftExpression> expressions, String comment) {
          */
         public NftRule keepSource(IpVersion version) {
             return load(PacketField.source(version)).end(NftExpression.nat(Nft.NFT_NAT_SNAT, NftFamily.of(version)));
-        }
-
-        public NftRule keepSource(boolean ipv6) {
-            return keepSource(IpVersion.of(ipv6));
         }
 
         /** Like {@link #keepSource}, for the destination's address and port. */

@@ -89,21 +89,14 @@ public final class TableChanges {
      * Adds a base chain for the frames that a device sends, to a table of the family {@code netdev}. Kernels before
      * Linux 5.16 refuse it.
      */
-    public NftChange addEgressChain(String name, String device) {
-        return addEgressChain(name, device, 0);
-    }
-
-    /** Like {@link #addEgressChain(String, String)}, with a priority. */
     public NftChange addEgressChain(String name, String device, int priority) {
         return addDeviceChain(name, device, Nft.NF_NETDEV_EGRESS, priority);
     }
 
-    /** Adds a base chain for the frames that a device receives, to a table of the family {@code netdev}. */
-    public NftChange addIngressChain(String name, String device) {
-        return addIngressChain(name, device, 0);
-    }
-
-    /** The same with a priority. Chains of one device run from the lowest to the highest, whatever their tables. */
+    /**
+     * Adds a base chain for the frames that a device receives, to a table of the family {@code netdev}. The chains of one
+     * device run from the lowest priority to the highest, whatever their tables.
+     */
     public NftChange addIngressChain(String name, String device, int priority) {
         return addDeviceChain(name, device, Nft.NF_NETDEV_INGRESS, priority);
     }

@@ -112,16 +112,6 @@ public final class DatagramBatch {
         return lengths[datagram];
     }
 
-    /**
-     * The sender's IPv4 address; {@link InetSocketName#toAddress} makes an object of it.
-     *
-     * @deprecated It is limited to IPv4. Use {@link #high} and {@link #low}.
-     */
-    @Deprecated
-    public int address(int datagram) {
-        return (int) lows[datagram];
-    }
-
     /** The first half of the sender's address of either family, as {@link InetSocketName} has it. */
     public long high(int datagram) {
         return highs[datagram];

@@ -56,17 +56,11 @@ public final class DatagramQueue {
     }
 
     /**
-     * Adds a datagram; false if there is no room. After sending, {@link #clear} comes first.
+     * Adds a datagram for an address in the form of {@link InetSocketName}. After the queue has been sent, call {@link
+     * #clear} first.
      *
-     * @deprecated It is limited to IPv4. Use {@link #add(NativeMemory, int, int, long, long, int)}.
+     * @return false if there is no room
      */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean add(NativeMemory from, int offset, int length, int address, int port) {
-        return add(from, offset, length, 0, InetSocketName.low(address), port);
-    }
-
-    /** Adds a datagram for an address of either family, in the form of {@link InetSocketName}. */
     public boolean add(NativeMemory from, int offset, int length, long high, long low, int port) {
         if (count == ports.length) {
             return false;
@@ -99,18 +93,6 @@ public final class DatagramQueue {
     /** The error number for a datagram that the kernel refused, such as 90 for {@code EMSGSIZE}; 0 if it was sent. */
     public int error(int datagram) {
         return errors[datagram];
-    }
-
-    public int address(int datagram) {
-        return (int) lows[datagram];
-    }
-
-    public int port(int datagram) {
-        return ports[datagram];
-    }
-
-    public int length(int datagram) {
-        return lengths[datagram];
     }
 
     MessageVector messages() {

@@ -18,7 +18,6 @@ public final class FrameQueue {
     private final int[] offsets;
     private final int[] lengths;
     private final int[] firsts;
-    private boolean joins = true;
     private int count;
     private int messageCount;
     private int vectorCount;
@@ -42,7 +41,7 @@ public final class FrameQueue {
         offsets[count] = offset;
         lengths[count] = length;
         run.read(from.bytes(), offset, length);
-        if (!joins || count == 0 || !run.append(from.bytes(), offset, length)) {
+        if (count == 0 || !run.append(from.bytes(), offset, length)) {
             seal();
             firsts[messageCount] = count;
             messageCount++;
@@ -97,11 +96,6 @@ public final class FrameQueue {
         count = 0;
         messageCount = 0;
         vectorCount = 0;
-    }
-
-    /** Sets whether segments are joined, which is the default. Takes effect when the queue is next empty. */
-    public void joins(boolean wanted) {
-        joins = wanted;
     }
 
     MessageVector messages() {

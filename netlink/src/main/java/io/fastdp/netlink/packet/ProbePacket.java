@@ -76,16 +76,8 @@ public record ProbePacket(
     /**
      * The same from a socket that is bound to the source address, so that routing rules for that address apply.
      *
+     * @param ttl the TTL or hop limit, 1 to 255
      * @throws NetlinkException also {@code EADDRNOTAVAIL} if the namespace does not have the address
-     */
-    public void sendBound() throws NetlinkException {
-        send(true, TTL);
-    }
-
-    /**
-     * Like {@link #sendBound()}, with another TTL or hop limit than 64.
-     *
-     * @param ttl 1 to 255
      */
     public void sendBound(int ttl) throws NetlinkException {
         send(true, ttl);

@@ -111,16 +111,6 @@ public final class SocketFilter {
             return require(LOAD_HALF, offset, value, orElse);
         }
 
-        /**
-         * Like {@link #requireWord} for the source address, as {@link InetSocketName#toInt}.
-         *
-         * @deprecated It is limited to IPv4. Use {@link #requireSource(InetAddress, int)}.
-         */
-        @Deprecated
-        public Writer requireSource(int ip, int orElse) {
-            return require(LOAD_WORD, IP_HEADER + IP_SOURCE, ip, orElse);
-        }
-
         /** Matches a source address of either family: three instructions for IPv4, twelve for IPv6. */
         public Writer requireSource(InetAddress address, int orElse) {
             ByteBuffer words = ByteBuffer.wrap(address.getAddress());

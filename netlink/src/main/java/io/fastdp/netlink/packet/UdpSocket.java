@@ -226,16 +226,7 @@ public final class UdpSocket extends PacketSocket {
     /**
      * The largest IP packet that the path to an address carries, as far as the kernel knows: the MTU of the route, or
      * less after an ICMP message about any packet of this host.
-     *
-     * @deprecated It is limited to IPv4. Use {@link #pathMtu(InetAddress)}.
      */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public int pathMtu(int address) throws NetlinkException {
-        return pathMtu(InetSocketName.toAddress(address));
-    }
-
-    /** The path MTU to an address of either family. */
     public int pathMtu(InetAddress address) throws NetlinkException {
         enter();
         try {
@@ -294,11 +285,6 @@ public final class UdpSocket extends PacketSocket {
     public long drops() throws NetlinkException {
         // Linux 4.12.
         return get("read drops", LibC.SOL_SOCKET, SO_MEMINFO, MEMINFO_BYTES).getInt(MEMINFO_DROPS) & 0xffff_ffffL;
-    }
-
-    /** Whether datagrams are coalesced (UDP GSO); false after a link without checksum offload was used. */
-    public boolean joins() {
-        return joins;
     }
 
     /** Enables or disables UDP GSO and GRO, for benchmarks. */

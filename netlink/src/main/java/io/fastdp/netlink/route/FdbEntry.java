@@ -39,9 +39,4 @@ public record FdbEntry(
     public boolean isStatic() {
         return (state & STATIC) != 0;
     }
-
-    /** Announced by a control plane rather than learnt from traffic. */
-    public boolean isExternallyLearnt() {
-        return (flags & NTF_EXT_LEARNED) != 0;
-    }
 }

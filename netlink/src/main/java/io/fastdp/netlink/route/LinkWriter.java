@@ -87,11 +87,6 @@ final class LinkWriter {
         return byIndex(link).string(IFLA_IFALIAS, alias);
     }
 
-    static AttributeWriter alternativeName(LinkIndex link, String name) {
-        return byIndex(link)
-                .nestFlagged(Rtnetlink.IFLA_PROP_LIST, list -> list.string(Rtnetlink.IFLA_ALT_IFNAME, name));
-    }
-
     static AttributeWriter move(LinkIndex link, NetworkNamespace target, String name) {
         return byIndex(link).u32(IFLA_NET_NS_FD, target.fd()).string(IFLA_IFNAME, name);
     }

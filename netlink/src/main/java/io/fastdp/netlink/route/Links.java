@@ -129,16 +129,6 @@ public final class Links {
     }
 
     /**
-     * Gives a link a further name, which every request by name accepts.
-     *
-     * @throws NetlinkException EEXIST if any link has that name; EOPNOTSUPP before Linux 5.5
-     */
-    public void addAlternativeName(LinkIndex link, String name) throws NetlinkException {
-        String operation = "add the alternative name " + name + " to link " + link;
-        socket.execute(operation, Rtnetlink.RTM_NEWLINKPROP, 0, LinkWriter.alternativeName(link, name));
-    }
-
-    /**
      * Moves a link to another namespace and renames it. It is then down, without addresses, and may have another index.
      */
     public void move(LinkIndex link, NetworkNamespace target, String name) throws NetlinkException {

@@ -7,7 +7,6 @@ import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.IpAddresses;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -48,20 +47,6 @@ final class RouteCodec {
             body.nest(RTA_METRICS, metrics -> metrics.u32(RTAX_MTU, mtu).u32(RTAX_ADVMSS, options.advmss()));
         }
         return options.metric() == 0 ? body : body.u32(RTA_PRIORITY, options.metric());
-    }
-
-    /** A route whose gateway the kernel takes to be on the route's link, without a route that says so. */
-    static AttributeWriter writeOnLink(Route route) {
-        return body(route, route.protocol(), route.scope(), RTN_UNICAST, RTNH_F_ONLINK);
-    }
-
-    /** A route with one {@code rtnexthop} without a gateway for each link. */
-    static AttributeWriter writeMultipath(Route route, Collection<LinkIndex> links) {
-        return write(route)
-                .nest(
-                        RTA_MULTIPATH,
-                        hops -> links.forEach(
-                                link -> hops.putU16(RTNEXTHOP).putU8(0).putU8(0).putU32(link.value())));
     }
 
     /** Deletes the route whatever its protocol and scope: the other properties identify it. */

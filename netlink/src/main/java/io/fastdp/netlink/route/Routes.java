@@ -14,10 +14,8 @@ import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.TableSocket;
 import java.net.InetAddress;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -130,38 +128,6 @@ public final class Routes {
                 .toList();
     }
 
-    /**
-     * Adds or replaces many routes, each with a link and a gateway. The kernel takes the gateway to be on that link,
-     * whatever the other routes say ({@code onlink}). All are tried.
-     */
-    public void replaceAllOnLink(Collection<Route> routes) throws NetlinkException {
-        socket.batch(
-                "replace " + routes.size() + " routes",
-                routes.stream()
-                        .map(route -> NetlinkMessage.request(
-                                RTM_NEWROUTE,
-                                NLM_F_CREATE | NLM_F_REPLACE,
-                                RouteCodec.writeOnLink(route).toByteBuffer()))
-                        .toList());
-    }
-
-    /** Adds or replaces an IPv4 route, which has no link of its own, with one next hop for each of these links. */
-    public void replaceMultipath(Route route, Collection<LinkIndex> links) throws NetlinkException {
-        String operation = "replace route to " + route.destination();
-        socket.execute(operation, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, RouteCodec.writeMultipath(route, links));
-    }
-
-    /** Deletes many routes; absent ones do not matter. */
-    public void deleteAll(Collection<Route> routes) throws NetlinkException {
-        socket.batch(
-                "delete " + routes.size() + " routes",
-                routes.stream()
-                        .map(route -> NetlinkMessage.request(
-                                RTM_DELROUTE, 0, RouteCodec.delete(route).toByteBuffer()))
-                        .toList(),
-                Errno.ESRCH);
-    }
-
     /** How the kernel would reach the address now; empty if it cannot. */
     public Optional<RoutePath> routeTo(InetAddress destination) throws NetlinkException {
         var query = new TableSocket.Query<>(
@@ -235,12 +201,7 @@ public final class Routes {
         return socket.executeUnless(Errno.ENOENT, operation, RTM_DELRULE, 0, RouteCodec.markRule(rule));
     }
 
-    /** Adds a rule for this host's own packets; returns false if it exists. */
-    public boolean add(DestinationRule rule) throws NetlinkException {
-        return add(rule, 0);
-    }
-
-    /** Adds such a rule with an origin ({@code RTPROT_*}). It follows an equal rule of another origin. */
+    /** Adds a rule for this host's own packets, with an origin ({@code RTPROT_*}). Returns false if it exists. */
     public boolean add(DestinationRule rule, int protocol) throws NetlinkException {
         String operation = "add routing rule to " + rule.to();
         return socket.executeUnless(
@@ -255,16 +216,6 @@ public final class Routes {
     public boolean delete(DestinationRule rule) throws NetlinkException {
         String operation = "delete routing rule to " + rule.to();
         return socket.executeUnless(Errno.ENOENT, operation, RTM_DELRULE, 0, RouteCodec.destinationRule(rule));
-    }
-
-    /** Adds a route of the type {@code unreachable}; returns false if the table has a route with this metric there. */
-    public boolean addUnreachable(IpPrefix destination, int table, int metric) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.EEXIST,
-                "add unreachable route to " + destination,
-                RTM_NEWROUTE,
-                NLM_F_CREATE | NLM_F_EXCL,
-                RouteCodec.unreachable(destination, table, metric, Route.STATIC));
     }
 
     /** Adds or replaces a route of the type {@code unreachable}, with this origin ({@code RTPROT_*}). */

@@ -14,7 +14,6 @@ final class Rtnetlink {
     static final int RTM_DELLINK = 17;
     static final int RTM_GETLINK = 18;
     static final int RTM_SETLINK = 19;
-    static final int RTM_NEWLINKPROP = 108;
     static final int RTM_NEWADDR = 20;
     static final int RTM_DELADDR = 21;
     static final int RTM_GETADDR = 22;
@@ -41,8 +40,6 @@ final class Rtnetlink {
     static final int IFLA_PROTINFO = 12;
     static final int IFLA_LINKINFO = 18;
     static final int IFLA_IFALIAS = 20;
-    static final int IFLA_PROP_LIST = 52;
-    static final int IFLA_ALT_IFNAME = 53;
     static final int IFLA_NET_NS_FD = 28;
     static final int IFLA_EXT_MASK = 29;
     static final int IFLA_LINK_NETNSID = 37;

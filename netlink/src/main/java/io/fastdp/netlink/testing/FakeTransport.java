@@ -136,11 +136,6 @@ abstract class FakeTransport implements NetlinkTransport {
     }
 
     @Override
-    public void leaveGroup(int group) throws NetlinkException {
-        change("leave multicast group " + group, () -> groups.remove(group));
-    }
-
-    @Override
     public void setOption(NetlinkOption option, boolean enabled) throws NetlinkException {
         change("set netlink option " + option, () -> {
             if (enabled) {

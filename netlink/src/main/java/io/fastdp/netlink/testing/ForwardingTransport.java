@@ -38,11 +38,6 @@ public abstract class ForwardingTransport implements NetlinkTransport {
     }
 
     @Override
-    public void leaveGroup(int group) throws NetlinkException {
-        delegate.leaveGroup(group);
-    }
-
-    @Override
     public void ignore(List<MessagePattern> patterns) throws NetlinkException {
         delegate.ignore(patterns);
     }

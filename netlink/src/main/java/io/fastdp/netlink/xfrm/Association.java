@@ -23,31 +23,6 @@ public record Association(InetAddress sender, InetAddress receiver, Spi spi, int
         }
     }
 
-    /** Creates an association between IPv4 hosts. */
-    public Association(Inet4Address source, Inet4Address destination, Spi spi, int reqId, Limits limits) {
-        this((InetAddress) source, (InetAddress) destination, spi, reqId, limits);
-    }
-
-    /**
-     * The IPv4 sender; throws {@link IllegalStateException} for IPv6.
-     *
-     * @deprecated It is limited to IPv4. Use {@link #sender}.
-     */
-    @Deprecated
-    public Inet4Address source() {
-        return Network.ipv4(sender);
-    }
-
-    /**
-     * The IPv4 receiver; throws {@link IllegalStateException} for IPv6.
-     *
-     * @deprecated It is limited to IPv4. Use {@link #receiver}.
-     */
-    @Deprecated
-    public Inet4Address destination() {
-        return Network.ipv4(receiver);
-    }
-
     @Override
     public String toString() {
         return "ESP " + Network.of(sender) + " -> " + Network.of(receiver) + " spi " + spi;

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * The lifetime limits of an IPsec security association. At a soft limit the kernel sends a notification
- * ({@link XfrmExpiry}); at a hard limit it also deletes the association. 0 means no limit.
+ * to its subscribers; at a hard limit it also deletes the association. 0 means no limit.
  *
  * @param softPackets the number of packets after which the kernel sends the notification
  * @param hardPackets the number of packets after which the kernel deletes the association

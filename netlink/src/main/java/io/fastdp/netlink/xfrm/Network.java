@@ -2,7 +2,6 @@ package io.fastdp.netlink.xfrm;
 
 import io.fastdp.netlink.InetAddressText;
 import io.fastdp.netlink.route.IpPrefix;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 
 /**
@@ -24,41 +23,14 @@ public record Network(InetAddress first, int prefixLength) {
         var unused = new IpPrefix(first, prefixLength);
     }
 
-    /** Creates an IPv4 network. */
-    public Network(Inet4Address address, int prefixLength) {
-        this((InetAddress) address, prefixLength);
-    }
-
-    /** The network of a single IPv4 host. */
-    public static Network of(Inet4Address host) {
-        return of((InetAddress) host);
-    }
-
     /** One host alone. */
     public static Network of(InetAddress host) {
         return new Network(host, bits(host));
     }
 
-    /**
-     * The first address of a network of IPv4; throws {@link IllegalStateException} for IPv6.
-     *
-     * @deprecated It is limited to IPv4. Use {@link #first}.
-     */
-    @Deprecated
-    public Inet4Address address() {
-        return ipv4(first);
-    }
-
     /** Whether an address lies in this network; one of the other family never does. */
     public boolean contains(InetAddress host) {
         return new IpPrefix(first, prefixLength).contains(host);
-    }
-
-    static Inet4Address ipv4(InetAddress address) {
-        if (address instanceof Inet4Address ipv4) {
-            return ipv4;
-        }
-        throw new IllegalStateException(of(address) + " is not an IPv4 address");
     }
 
     static int bits(InetAddress address) {

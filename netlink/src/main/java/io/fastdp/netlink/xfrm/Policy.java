@@ -1,6 +1,5 @@
 package io.fastdp.netlink.xfrm;
 
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Locale;
 
@@ -26,12 +25,6 @@ public record Policy(
         if (Network.bits(source.first()) != Network.bits(destination.first())) {
             throw new IllegalArgumentException(source + " and " + destination + " are of different families");
         }
-    }
-
-    /** Creates a policy for packets from one IPv4 host to another. */
-    public static Policy between(
-            Direction direction, Inet4Address source, Inet4Address destination, int destinationPort, int reqId) {
-        return between(direction, (InetAddress) source, (InetAddress) destination, destinationPort, reqId);
     }
 
     /** A policy for packets from one host to another. */

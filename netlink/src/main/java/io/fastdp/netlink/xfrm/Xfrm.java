@@ -13,11 +13,9 @@ final class Xfrm {
     static final int XFRM_MSG_NEWPOLICY = 0x13;
     static final int XFRM_MSG_DELPOLICY = 0x14;
     static final int XFRM_MSG_GETPOLICY = 0x15;
-    static final int XFRM_MSG_EXPIRE = 0x18;
     static final int XFRM_MSG_UPDPOLICY = 0x19;
     static final int XFRM_MSG_FLUSHPOLICY = 0x1d;
 
-    static final int XFRMNLGRP_EXPIRE = 2;
     static final int XFRMNLGRP_POLICY = 4;
 
     static final int XFRMA_TMPL = 5;

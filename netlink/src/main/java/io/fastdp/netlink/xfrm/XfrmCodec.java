@@ -12,7 +12,6 @@ import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MalformedMessageException;
-import io.fastdp.netlink.NetlinkMessage;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -51,7 +50,6 @@ final class XfrmCodec {
     private static final int SA_FAMILY = 212;
     private static final int SA_MODE = 214;
     // struct xfrm_user_expire
-    private static final int EXPIRE_HARD = USERSA_INFO;
     // struct xfrm_selector
     private static final int SELECTOR_SOURCE = 16;
     private static final int SELECTOR_PORT = 32;
@@ -146,18 +144,6 @@ final class XfrmCodec {
                 limits(info, SA_LIMITS));
         return Optional.of(
                 new InstalledAssociation(association, info.getLong(SA_USAGE), info.getLong(SA_USAGE + Long.BYTES)));
-    }
-
-    /** Reads the expiry of an association over IPv4; empty for other messages. */
-    static Optional<XfrmExpiry> readExpiry(NetlinkMessage message) {
-        if (message.type() != XFRM_MSG_EXPIRE) {
-            return Optional.empty();
-        }
-        ByteBuffer payload = message.payload();
-        ByteBuffer expire = struct(payload, USERSA_INFO + 1, "xfrm_user_expire");
-        return readAssociation(payload)
-                .filter(installed -> installed.association().sender() instanceof Inet4Address)
-                .map(installed -> new XfrmExpiry.Reached(installed.association(), expire.get(EXPIRE_HARD) != 0));
     }
 
     static AttributeWriter policy(Policy policy) {

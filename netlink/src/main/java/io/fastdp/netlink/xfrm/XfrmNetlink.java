@@ -17,7 +17,6 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.TableSocket;
 import java.io.Closeable;
-import java.net.Inet4Address;
 import java.util.List;
 
 /**
@@ -37,13 +36,6 @@ public final class XfrmNetlink implements Closeable {
     /** Opens a socket. */
     public static XfrmNetlink open(NetlinkKernel kernel) throws NetlinkException {
         return new XfrmNetlink(TableSocket.open(kernel, NetlinkProtocol.XFRM));
-    }
-
-    /** ESP associations in transport mode over IPv4, made by any program. */
-    public List<InstalledAssociation> associations() throws NetlinkException {
-        return allAssociations().stream()
-                .filter(each -> each.association().sender() instanceof Inet4Address)
-                .toList();
     }
 
     /** ESP associations in transport mode over IPv4 and IPv6, made by any program. */
@@ -92,13 +84,6 @@ public final class XfrmNetlink implements Closeable {
     public boolean delete(Association association) throws NetlinkException {
         return socket.executeUnless(
                 Errno.ESRCH, "delete " + association, XFRM_MSG_DELSA, 0, XfrmCodec.associationId(association));
-    }
-
-    /** Policies for UDP over IPv4 to one port, made by any program. */
-    public List<Policy> policies() throws NetlinkException {
-        return allPolicies().stream()
-                .filter(each -> each.source().first() instanceof Inet4Address)
-                .toList();
     }
 
     /** Policies for UDP over IPv4 and IPv6 to one port, made by any program. */

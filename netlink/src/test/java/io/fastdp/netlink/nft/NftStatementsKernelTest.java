@@ -2,6 +2,7 @@ package io.fastdp.netlink.nft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.TestNamespace;
 import java.io.IOException;
@@ -178,7 +179,7 @@ class NftStatementsKernelTest {
                         keep.name(),
                         NftRule.builder()
                                 .equal(PacketField.DESTINATION_PORT, FieldValue.be16(1), true)
-                                .keepSource(ipv6))));
+                                .keepSource(IpVersion.of(ipv6)))));
 
         host.send(own, 1000, 1);
         host.send(own, 1000, 2);

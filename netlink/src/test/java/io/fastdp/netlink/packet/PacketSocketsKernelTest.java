@@ -27,7 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Uses the running kernel, between two namespaces for each test. */
-@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 class PacketSocketsKernelTest {
     private static final int PORT = 6783;
     private static final int BUFFER = 1 << 22;
@@ -242,7 +241,8 @@ class PacketSocketsKernelTest {
             for (int i = at; i < at + length; i++) {
                 memory.bytes().put(i, (byte) (i / 7));
             }
-            assertThat(queue.add(memory, at, length, VethPair.RIGHT, PORT)).isTrue();
+            assertThat(queue.add(memory, at, length, 0, InetSocketName.low(VethPair.RIGHT), PORT))
+                    .isTrue();
             at += length;
         }
         return queue;
@@ -260,7 +260,8 @@ class PacketSocketsKernelTest {
                     lengths[received] = batch.length(i);
                     assertThat(Frames.copy(batch.memory().bytes(), batch.offset(i), batch.length(i)))
                             .isEqualTo(Frames.copy(memory.bytes(), at, batch.length(i)));
-                    assertThat(InetSocketName.toAddress(batch.address(i)).getHostAddress())
+                    assertThat(InetSocketName.toAddress(batch.high(i), batch.low(i))
+                                    .getHostAddress())
                             .isEqualTo("10.9.0.1");
                     assertThat(batch.port(i)).isEqualTo(PORT);
                     at += batch.length(i);
@@ -304,14 +305,14 @@ class PacketSocketsKernelTest {
             assertThat(queue.failures()).isEqualTo(3);
             assertThat(new int[] {queue.error(0), queue.error(1), queue.error(2), queue.error(3), queue.error(4)})
                     .containsExactly(90, 90, 0, 90, 0);
-            assertThat(left.pathMtu(VethPair.RIGHT)).isEqualTo(1500);
+            assertThat(left.pathMtu(InetSocketName.toAddress(VethPair.RIGHT))).isEqualTo(1500);
             DatagramBatch batch = new DatagramBatch(8);
             right.receive(batch);
             assertThat(batch.count()).isEqualTo(3);
 
             VethPair.setMtu(cable.left, 1400);
 
-            assertThat(left.pathMtu(VethPair.RIGHT)).isEqualTo(1400);
+            assertThat(left.pathMtu(InetSocketName.toAddress(VethPair.RIGHT))).isEqualTo(1400);
         }
     }
 

@@ -1,12 +1,9 @@
 package io.fastdp.netlink.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TestNamespace;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
@@ -87,60 +84,11 @@ class PolicyRoutingKernelTest {
         Route ipv6 = via("fd00::/110", "fe80::1");
         sh("ip route add 10.1.0.0/16 dev eth0; ip route add 10.2.0.0/16 dev eth0 table 7001");
 
-        route.routes().replaceAllOnLink(List.of(ipv4, ipv6));
+        sh("ip route add 10.40.0.0/14 via 10.40.0.1 dev eth0 onlink proto static table 7000");
+        sh("ip route add fd00::/110 via fe80::1 dev eth0 proto static table 7000");
 
         assertThat(route.routes().inTable(TABLE, false)).containsExactly(ipv4);
         assertThat(route.routes().inTable(TABLE, true)).containsExactly(ipv6);
-    }
-
-    @Test
-    void routeIsReplacedInPlace() throws IOException {
-        route.routes().replaceAllOnLink(List.of(via("10.40.0.0/14", "10.40.0.1")));
-
-        route.routes().replaceAllOnLink(List.of(via("10.40.0.0/14", "10.44.0.1")));
-
-        assertThat(sh("ip route show table 7000")).hasLineCount(1).contains("via 10.44.0.1", "onlink");
-    }
-
-    @Test
-    void refusedRouteDoesNotStopTheOthers() throws IOException {
-        Route good = via("fd00::/110", "fe80::1");
-        List<Route> all = List.of(via("fd01::/110", "ff02::1"), good);
-
-        assertThatThrownBy(() -> route.routes().replaceAllOnLink(all)).isInstanceOf(NetlinkException.class);
-
-        assertThat(route.routes().inTable(TABLE, true)).containsExactly(good);
-    }
-
-    @Test
-    void deletionIgnoresAbsentRoutes() throws IOException {
-        Route kept = via("10.40.0.0/14", "10.40.0.1");
-        Route deleted = via("10.44.0.0/14", "10.44.0.1");
-        route.routes().replaceAllOnLink(List.of(kept, deleted));
-
-        route.routes().deleteAll(List.of(via("10.36.0.0/14", "10.36.0.1"), deleted));
-
-        assertThat(route.routes().inTable(TABLE, false)).containsExactly(kept);
-    }
-
-    @Test
-    void multipathRouteHasANextHopForEachLink() throws IOException {
-        Route range = new Route(
-                IpPrefix.parse("10.32.0.0/12"),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                TABLE,
-                Route.STATIC,
-                Route.Scope.LINK,
-                OptionalInt.empty());
-
-        route.routes().replaceMultipath(range, List.of(link("eth0"), link("eth1")));
-        assertThat(sh("ip route show table 7000")).contains("nexthop dev eth0", "nexthop dev eth1");
-        assertThat(route.routes().inTable(TABLE, false)).containsExactly(range);
-
-        route.routes().replaceMultipath(range, List.of(link("eth1")));
-        assertThat(sh("ip route show table 7000")).contains("dev eth1").doesNotContain("eth0");
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.MalformedMessageException;
-import io.fastdp.netlink.NetlinkMessage;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -110,28 +109,6 @@ class XfrmGoldenTest {
     }
 
     @Test
-    void anExpiryNamesTheAssociationAndWhetherItIsGone() {
-        AttributeWriter soft = expiry(0);
-        AttributeWriter hard = expiry(1);
-
-        assertThat(XfrmCodec.readExpiry(message(soft.toByteBuffer())))
-                .contains(new XfrmExpiry.Reached(ASSOCIATION, false));
-        assertThat(XfrmCodec.readExpiry(message(hard.toByteBuffer())))
-                .contains(new XfrmExpiry.Reached(ASSOCIATION, true));
-    }
-
-    private static NetlinkMessage message(ByteBuffer payload) {
-        return NetlinkMessage.request(Xfrm.XFRM_MSG_EXPIRE, 0, payload);
-    }
-
-    private static AttributeWriter expiry(int hard) {
-        ByteBuffer info = XfrmCodec.association(ASSOCIATION, key()).toByteBuffer();
-        byte[] octets = new byte[Xfrm.USERSA_INFO];
-        info.get(octets);
-        return new AttributeWriter().putBytes(octets).putU8(hard).pad4();
-    }
-
-    @Test
     void policyOfIpv6HasWholeAddressesAndItsFamily() throws UnknownHostException {
         Policy policy = new Policy(
                 Direction.IN,
@@ -162,9 +139,7 @@ class XfrmGoldenTest {
     @Test
     void damagedMessagesAreDecodedOrRefused() {
         Random random = new Random(20_261_121);
-        byte[][] seeds = {
-            bytes(XfrmCodec.association(ASSOCIATION, key())), bytes(XfrmCodec.policy(POLICY)), bytes(expiry(1))
-        };
+        byte[][] seeds = {bytes(XfrmCodec.association(ASSOCIATION, key())), bytes(XfrmCodec.policy(POLICY))};
         int refused = 0;
         for (int i = 0; i < FUZZ; i++) {
             byte[] octets = seeds[random.nextInt(seeds.length)].clone();
@@ -177,7 +152,6 @@ class XfrmGoldenTest {
             try {
                 XfrmCodec.readAssociation(damaged);
                 XfrmCodec.readPolicy(damaged);
-                XfrmCodec.readExpiry(message(damaged));
             } catch (MalformedMessageException e) {
                 refused++;
             }

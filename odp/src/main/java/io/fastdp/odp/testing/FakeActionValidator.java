@@ -36,7 +36,7 @@ final class FakeActionValidator {
     private static void check(int type, AttributeReader action, KernelMatch match, int depth) {
         switch (type) {
             case OVS_ACTION_ATTR_OUTPUT -> {
-                if (action.u32AsLong() > MAX_PORT) {
+                if (Integer.toUnsignedLong(action.u32()) > MAX_PORT) {
                     throw Refusal.invalid("output port is too large");
                 }
             }
@@ -54,7 +54,7 @@ final class FakeActionValidator {
                 }
             }
             case OVS_ACTION_ATTR_TRUNC -> {
-                if (action.u32AsLong() < MIN_TRUNC) {
+                if (Integer.toUnsignedLong(action.u32()) < MIN_TRUNC) {
                     throw Refusal.invalid("trunc to less than an Ethernet header");
                 }
             }

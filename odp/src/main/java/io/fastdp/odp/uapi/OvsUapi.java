@@ -105,27 +105,5 @@ public final class OvsUapi {
     public static final int OVS_PACKET_ATTR_HASH = 11;
     public static final int OVS_PACKET_ATTR_UPCALL_PID = 12;
 
-    // enum ovs_meter_cmd
-    public static final int OVS_METER_CMD_FEATURES = 1;
-    public static final int OVS_METER_CMD_SET = 2;
-    public static final int OVS_METER_CMD_DEL = 3;
-    public static final int OVS_METER_CMD_GET = 4;
-
-    // enum ovs_meter_attr and ovs_band_attr
-    public static final int OVS_METER_ATTR_ID = 1;
-    public static final int OVS_METER_ATTR_KBPS = 2;
-    public static final int OVS_METER_ATTR_STATS = 3;
-    public static final int OVS_METER_ATTR_BANDS = 4;
-    public static final int OVS_METER_ATTR_USED = 5;
-    public static final int OVS_METER_ATTR_CLEAR = 6;
-    public static final int OVS_METER_ATTR_MAX_METERS = 7;
-    public static final int OVS_METER_ATTR_MAX_BANDS = 8;
-    public static final int OVS_METER_ATTR_PAD = 9;
-    public static final int OVS_BAND_ATTR_TYPE = 1;
-    public static final int OVS_BAND_ATTR_RATE = 2;
-    public static final int OVS_BAND_ATTR_BURST = 3;
-    public static final int OVS_BAND_ATTR_STATS = 4;
-    public static final int OVS_METER_BAND_TYPE_DROP = 1;
-
     private OvsUapi() {}
 }

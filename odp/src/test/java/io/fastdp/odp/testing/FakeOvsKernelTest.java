@@ -381,7 +381,7 @@ class FakeOvsKernelTest {
         assertThat(client.flows().get(dp, to(B, ALL))).isPresent();
         FlowSummary terse = client.flows().dumpTerse(dp).get(0);
         assertThat(terse.ufid()).isEmpty();
-        assertThat(client.flows().deleteByKey(dp, List.of(terse.key()))).isEmpty();
+        assertThat(client.flows().deleteByMatch(dp, List.of(to(B, ALL)))).isEmpty();
         assertThat(kernel.flows(dp)).isEmpty();
         assertThat(client.flows().deleteByMatch(dp, List.of(to(B, ALL))))
                 .extracting(FlowFailure::reason)

@@ -124,11 +124,6 @@ public final class PeerConnection implements ByteStream.Listener {
         return stream.local();
     }
 
-    /** Whether the connection has ended; {@link Owner#onEnd} has been called, or is about to be. */
-    public boolean hasEnded() {
-        return ended;
-    }
-
     /** Whether it ended because the remote did not take our messages. */
     public boolean wasSlowConsumer() {
         return slowConsumer;

@@ -1,7 +1,6 @@
 package io.fastdp.mesh.connection;
 
 import io.netty.util.NetUtil;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -28,11 +27,6 @@ public record Subnet(InetAddress member, int prefixLength, String text) {
         }
     }
 
-    /** @param address any address of an IPv4 subnet, as a number */
-    public Subnet(int address, int prefixLength, String text) {
-        this(ipv4(address), prefixLength, text);
-    }
-
     /** Parses {@code 10.0.0.0/8} or {@code fd00::/8}. */
     public static Subnet parse(String cidr) {
         Matcher matcher = CIDR.matcher(cidr);
@@ -44,19 +38,6 @@ public record Subnet(InetAddress member, int prefixLength, String text) {
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("invalid CIDR address: " + cidr, e);
         }
-    }
-
-    /**
-     * The member of an IPv4 subnet as a number; throws {@link IllegalStateException} for IPv6.
-     *
-     * @deprecated It is limited to IPv4. Use {@link #member}.
-     */
-    @Deprecated
-    public int address() {
-        if (!(member instanceof Inet4Address)) {
-            throw new IllegalStateException(text + " is not an IPv4 subnet");
-        }
-        return ByteBuffer.wrap(member.getAddress()).getInt();
     }
 
     /** Whether the address lies in the subnet; one of the other family never does. */

@@ -35,11 +35,6 @@ public final class Octets {
         return bytes.length == 0;
     }
 
-    /** The octet at {@code index}, 0 to 255. */
-    public int at(int index) {
-        return bytes[index] & 0xff;
-    }
-
     /** A copy as an array. */
     public byte[] toArray() {
         return bytes.clone();

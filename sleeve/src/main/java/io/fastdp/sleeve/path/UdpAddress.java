@@ -37,16 +37,6 @@ public record UdpAddress(long high, long low, int port) {
         return new UdpAddress(InetSocketName.high(host), InetSocketName.low(host), address.getPort());
     }
 
-    /**
-     * An IPv4 address as a big-endian number.
-     *
-     * @deprecated It is limited to IPv4. Use {@link #host}.
-     */
-    @Deprecated
-    public int ip() {
-        return (int) low;
-    }
-
     /** The address as Java's type. */
     public InetAddress host() {
         return InetSocketName.toAddress(high, low);

@@ -27,7 +27,6 @@ import java.util.OptionalLong;
  * Connects sleeve nodes in memory. Their packets and control messages are delivered in order when the test asks for it.
  * Links have an MTU of 1500.
  */
-@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 final class MemoryUnderlay {
     static final int MTU = 1500;
     private static final int IP_AND_UDP = 28;
@@ -192,7 +191,7 @@ final class MemoryUnderlay {
 
         /** Delivers a packet for {@link #shortCut} without creating an object. */
         private void handOver(PacketOutbox box, int packet, UdpAddress to) {
-            Node receiver = requireNonNull(nodes.get(to.ip() & 0xff));
+            Node receiver = requireNonNull(nodes.get((int) to.low() & 0xff));
             int length = box.length(packet);
             receiver.received.bytes().put(0, box.memory().bytes(), box.offset(packet), length);
             receiver.arrived.accept(receiver.received, 0, length, address.high(), address.low(), address.port());
@@ -205,7 +204,7 @@ final class MemoryUnderlay {
                 refused.add(outlet.link);
                 return;
             }
-            Node receiver = nodes.get(to.ip() & 0xff);
+            Node receiver = nodes.get((int) to.low() & 0xff);
             if (receiver != null) {
                 underWay.add(() -> receiver.receive(payload, address));
             }

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends frames and packets through nodes without sockets. */
-@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 class SleeveFramesTest {
     private static final SessionKey KEY = SessionKey.of(new byte[SessionKey.LENGTH]);
     private static final MacAddress ONE = MacAddress.parse("02:00:00:00:00:01");
@@ -334,8 +333,8 @@ class SleeveFramesTest {
         pair(Optional.empty());
         byte[] packet = packet(1, frameOf(1, 2, frame(TWO, ONE, 60)));
 
-        two.receive(packet, new UdpAddress(one.address.ip(), one.address.port() + 1));
-        two.receive(packet, new UdpAddress(one.address.ip() + 1, one.address.port()));
+        two.receive(packet, new UdpAddress(0, one.address.low(), one.address.port() + 1));
+        two.receive(packet, new UdpAddress(0, one.address.low() + 1, one.address.port()));
 
         assertThat(two.drops(SleeveDrop.ELSEWHERE)).isEqualTo(2);
         assertThat(two.delivered).isEmpty();

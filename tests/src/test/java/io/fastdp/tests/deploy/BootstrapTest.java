@@ -118,7 +118,7 @@ class BootstrapTest {
 
         assertThat(root.resolve("etc/fastdp/password")).content().matches("\\w{32}\n");
         assertThat(config())
-                .contains("--ebpf --isolate-subnets", "ESP_OFFLOAD=1", "WEAVE_PASSWORD_FILE=/etc/fastdp/password");
+                .contains("--esp-offload --ebpf --isolate-subnets", "WEAVE_PASSWORD_FILE=/etc/fastdp/password");
         assertThat(bootstrap("--new").lines()).containsExactly("nothing to do");
         assertThat(bootstrap("--new", "--configuration", "nat").lines())
                 .singleElement()

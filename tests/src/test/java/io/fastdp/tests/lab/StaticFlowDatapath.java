@@ -164,7 +164,7 @@ public final class StaticFlowDatapath implements AutoCloseable {
     /** How many packets have gone through ESP by hand here. */
     public long packetsInEsp() throws IOException {
         try (XfrmNetlink ipsec = XfrmNetlink.open(namespace.kernel())) {
-            return ipsec.associations().stream()
+            return ipsec.allAssociations().stream()
                     .filter(each -> each.association().reqId() == REQ_ID)
                     .mapToLong(InstalledAssociation::packets)
                     .sum();

@@ -14,11 +14,8 @@ import java.util.function.Function;
  * a fault, because it is the normal state during an upgrade. Confined to one thread.
  */
 final class NodeVersions {
-    /** The version of every agent that responds without naming one. */
-    private static final String BEFORE_0_4 = "0.1.0-SNAPSHOT";
-
     private static final String WEAVE_NET = "Weave Net";
-    /** For a node that ignores the request. The releases before 88542840 do, but so does an agent that hangs. */
+    /** For a node whose agent does not acknowledge the request, or sends no valid version. */
     private static final String UNKNOWN = "unknown";
 
     private static final String THIS_NODE = "this node";
@@ -39,7 +36,7 @@ final class NodeVersions {
             case UNACKNOWLEDGED -> add(UNKNOWN, reply.node());
             case NONE -> {
                 if (reply.refusal().isEmpty()) {
-                    add(version.isEmpty() ? BEFORE_0_4 : checked(version), reply.node());
+                    add(checked(version), reply.node());
                 }
             }
         }
@@ -66,7 +63,7 @@ final class NodeVersions {
         StringBuilder text = new StringBuilder("note: " + what() + "\n");
         nodesByVersion.forEach((version, nodes) -> text.append("    ")
                 .append(version)
-                .append(version.equals(UNKNOWN) ? " (an early release, or an agent that does not respond): " : ": ")
+                .append(version.equals(UNKNOWN) ? " (the agent does not respond): " : ": ")
                 .append(names.apply(nodes))
                 .append('\n'));
         return text + (areDifferent() ? "    fix: " + ADVICE + "\n" : "");

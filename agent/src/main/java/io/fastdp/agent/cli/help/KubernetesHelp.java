@@ -37,9 +37,8 @@ public final class KubernetesHelp {
             describe(Command.SETUP_CNI, "", "install the CNI plugin on this host")
                     .text("""
                             Installs fastdp's CNI plugin, through which container runtimes such as containerd attach
-                            containers. The command also writes the plugin's configuration, unless one exists. In an
-                            unedited configuration from an earlier release, it only updates `cniVersion`. Run it as
-                            root. `fastdp setup` is another name for it.""")
+                            containers. The command also writes the plugin's configuration, unless one exists. Run it
+                            as root. `fastdp setup` is another name for it.""")
                     .text("On Kubernetes, fastdp's pod does this by itself.")
                     .variable("HOST_ROOT", "The default of `--host-root`.")
                     .variable("SECONDARY_NETWORK", """

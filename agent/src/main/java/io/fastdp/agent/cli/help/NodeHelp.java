@@ -59,7 +59,7 @@ public final class NodeHelp {
                     .text("""
                             Prints the version of this program. If an agent is running, a second line gives the version
                             of that agent. A version names its commit after the letter `g`, as in
-                            `0.4.0+g3b79c602`."""),
+                            `0.7.0+ga2795e58`."""),
             describe(Command.COMPLETION, "", "print the completion script for bash")
                     .text("""
                             Prints a script with which bash completes fastdp's commands and options when you press Tab.

@@ -90,29 +90,13 @@ record ServiceConfig(EnvironmentFile file) {
         if (options.passwordFile().isPresent()) {
             next = next.without("WEAVE_PASSWORD").withUnquoted(PASSWORD_FILE_VARIABLE, PASSWORD_FILE);
         }
-        return new ServiceConfig(withOffload(next, options.network().orElse(NetworkFlags.NONE)));
-    }
-
-    /**
-     * A network's ESP offload is stored as a variable, because its flag would stop an earlier release after a rollback. A flag
-     * that the operator gives replaces the variable.
-     */
-    private static EnvironmentFile withOffload(EnvironmentFile settings, NetworkFlags network) {
-        LaunchFlag flag = LaunchFlag.ESP_OFFLOAD;
-        if (lastValue(SystemdArgument.arguments(settings.get(FLAGS)), flag).isPresent()) {
-            return settings.without(flag.name());
-        }
-        return Boolean.parseBoolean(network.get(flag))
-                        && settings.get(flag.name()).isEmpty()
-                ? settings.withUnquoted(flag.name(), "1")
-                : settings;
+        return new ServiceConfig(next);
     }
 
     /** Returns those flags of the network to which the host's own flags give no value. */
     private List<String> missingNetworkFlags(InstallOptions options) {
         Map<LaunchFlag, String> shared =
                 new HashMap<>(options.network().orElse(NetworkFlags.NONE).values());
-        shared.remove(LaunchFlag.ESP_OFFLOAD);
         if (isEnrolled()) {
             shared.putAll(NetworkFlags.of(FlagParser.parseValid(SystemdArgument.arguments(file.get(FLAGS))))
                     .values());

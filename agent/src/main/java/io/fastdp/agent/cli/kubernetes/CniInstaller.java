@@ -39,8 +39,6 @@ public final class CniInstaller {
      * version CRI-O calls CHECK at startup, and recreates all pods if that fails.
      */
     static final String VERSION = "0.3.0";
-    /** The CNI version that earlier fastdp releases wrote. */
-    private static final String EARLIER_VERSION = "1.0.0";
 
     /** The configuration as it was before {@link #prepareForWeaveNet}; container runtimes ignore this extension. */
     private static final String SAVED = CONFIG + ".saved";
@@ -60,7 +58,7 @@ public final class CniInstaller {
     private static final Pattern ANY_BANDWIDTH_ENTRY =
             Pattern.compile(",\\s*\\{" + MEMBERS + "\"type\"\\s*:\\s*\"bandwidth\"" + MEMBERS + "}");
 
-    /** This says what holds anyway, and tells a version that the operator chose from the one that earlier releases wrote. */
+    /** This repeats the default. It marks a version that the operator chose, which {@link #forWeaveNet} resets. */
     private static final String CHOSEN = ", \"disableCheck\": false";
 
     private static final String ANY_VERSION = "\"cniVersion\"\\s*:\\s*\"[^\"]*\"";
@@ -123,8 +121,7 @@ public final class CniInstaller {
             Path saved = directory.resolve(SAVED);
             if (!Files.exists(config)) {
                 files.write(
-                        isPending ? directory.resolve(PENDING) : config,
-                        content(VERSION, hairpin, bandwidth.getAsBoolean()));
+                        isPending ? directory.resolve(PENDING) : config, content(hairpin, bandwidth.getAsBoolean()));
             } else if (Files.exists(saved)
                     && Arrays.equals(forWeaveNet(saved), Files.readAllBytes(config))
                     && (!ANY_BANDWIDTH_ENTRY
@@ -134,7 +131,6 @@ public final class CniInstaller {
                 files.write(config, Files.readAllBytes(saved));
             }
             files.delete(saved);
-            upgradeConfiguration(config);
             files.delete(directory.resolve(LEGACY_CONFIG));
         } catch (IOException e) {
             throw failed("the CNI configuration", directory, Option.CONF_DIR, e);
@@ -222,7 +218,6 @@ public final class CniInstaller {
     public void prepareForWeaveNet(Path directory) throws IOException {
         Path config = directory.resolve(CONFIG);
         try {
-            upgradeConfiguration(config);
             if (Files.exists(config)) {
                 byte[] existing = Files.readAllBytes(config);
                 byte[] reduced = forWeaveNet(config);
@@ -245,16 +240,6 @@ public final class CniInstaller {
                 .getBytes(ISO_8859_1);
     }
 
-    /** Upgrades the configuration if it is exactly what an earlier release wrote. */
-    private void upgradeConfiguration(Path config) throws IOException {
-        byte[] existing = Files.exists(config) ? Files.readAllBytes(config) : new byte[0];
-        for (boolean hairpin : new boolean[] {true, false}) {
-            if (Arrays.equals(existing, content(EARLIER_VERSION, hairpin, false))) {
-                files.write(config, content(VERSION, hairpin, false));
-            }
-        }
-    }
-
     /** Describes why container runtimes cannot parse the existing configuration, which others may have written. */
     static Optional<String> fault(Path directory) throws IOException {
         Path config = directory.resolve(CONFIG);
@@ -270,7 +255,7 @@ public final class CniInstaller {
         }
     }
 
-    private static byte[] content(String version, boolean hairpin, boolean bandwidth) {
+    private static byte[] content(boolean hairpin, boolean bandwidth) {
         return """
                 {
                     "cniVersion": "%s",
@@ -288,7 +273,7 @@ public final class CniInstaller {
                         }%s
                     ]
                 }
-                """.formatted(version, hairpin, bandwidth ? BANDWIDTH_ENTRY : "").getBytes(UTF_8);
+                """.formatted(VERSION, hairpin, bandwidth ? BANDWIDTH_ENTRY : "").getBytes(UTF_8);
     }
 
     private static IOException failed(String what, Path where, Option option, IOException cause) {

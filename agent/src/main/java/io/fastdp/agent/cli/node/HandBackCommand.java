@@ -80,11 +80,7 @@ public final class HandBackCommand {
             HttpReply reply = agent.post("/hand-back", Map.of());
             return reply.isSuccess()
                     ? done(WeaveNetHandBackResult.parse(reply.body()), read)
-                    : console.failed(
-                            reply.status() == 404
-                                    ? "the agent is from an earlier release: stop it first, with 'systemctl stop fastdp' or"
-                                            + " SIGTERM, and then hand back"
-                                    : reply.body().strip());
+                    : console.failed(reply.body().strip());
         }
         String bridge = read.value(Option.STOPPED_BRIDGE);
         Optional<String> given = read.option(Option.PEER_NAME);

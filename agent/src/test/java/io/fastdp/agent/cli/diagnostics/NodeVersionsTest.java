@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class NodeVersionsTest {
-    private static final String OWN = "0.4.0+g3b79c602";
+    private static final String OWN = "0.8.0+g3b79c602";
 
     private final NodeVersions versions = new NodeVersions();
 
@@ -35,13 +35,13 @@ class NodeVersionsTest {
     @Test
     void releasedAgentsAndWeaveNetAreListed() {
         versions.add(answered("node02", Map.of("version", OWN)));
-        versions.add(answered("node03", Map.of("findings", List.of())));
+        versions.add(answered("node03", Map.of("version", "0.7.0+ga2795e58")));
         versions.add(failed("node04", Detail.WEAVE_NET));
 
         assertThat(text()).isEqualTo("""
                 note: the nodes run different versions
-                    0.4.0+g3b79c602: this node, node02
-                    0.1.0-SNAPSHOT: node03
+                    0.8.0+g3b79c602: this node, node02
+                    0.7.0+ga2795e58: node03
                     Weave Net: node04
                     fix: finish the upgrade or the migration, so that all nodes run one version
                 """);
@@ -51,7 +51,7 @@ class NodeVersionsTest {
                         Map.of(
                                 OWN,
                                 List.of("this node", "node02"),
-                                "0.1.0-SNAPSHOT",
+                                "0.7.0+ga2795e58",
                                 List.of("node03"),
                                 "Weave Net",
                                 List.of("node04")));
@@ -63,8 +63,8 @@ class NodeVersionsTest {
 
         assertThat(text()).isEqualTo("""
                 note: the nodes may run different versions
-                    0.4.0+g3b79c602: this node
-                    unknown (an early release, or an agent that does not respond): node02
+                    0.8.0+g3b79c602: this node
+                    unknown (the agent does not respond): node02
                 """);
     }
 

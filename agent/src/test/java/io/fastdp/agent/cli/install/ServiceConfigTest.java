@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.flag.FlagException;
+import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import java.io.IOException;
@@ -167,11 +168,14 @@ class ServiceConfigTest {
         return new String(config.file().content(), UTF_8);
     }
 
+    /** The release 0.7.0 stores a network's ESP offload as this variable. */
     @Test
-    void flagReplacesTheVariableOfTheOffload() throws UsageException {
+    void storedVariableOfTheOffloadHoldsUntilAFlagOverridesIt() throws UsageException, FlagException {
         ServiceConfig installed = parse("ESP_OFFLOAD=1\n");
 
-        assertThat(text(update(installed, "--flags=--ebpf"))).contains("ESP_OFFLOAD=1");
-        assertThat(text(update(installed, "--flags=--esp-offload=false"))).doesNotContain("ESP_OFFLOAD");
+        assertThat(update(installed, "--flags=--ebpf").values().on(LaunchFlag.ESP_OFFLOAD))
+                .isTrue();
+        assertThat(update(installed, "--flags=--esp-offload=false").values().on(LaunchFlag.ESP_OFFLOAD))
+                .isFalse();
     }
 }

@@ -74,16 +74,10 @@ class SetupCniCommandTest {
     }
 
     @Test
-    void onlyAConfigurationThatAnEarlierReleaseWroteIsReplaced() throws Exception {
+    void editedConfigurationIsKept() throws Exception {
         setup();
         Path config = host.resolve("etc/cni/net.d/10-weave.conflist");
-        String ours = Files.readString(config);
-        String earlier = ours.replace("0.3.0", "1.0.0");
-        Files.writeString(config, earlier);
-        setup();
-        assertThat(config).hasContent(ours);
-
-        String changed = earlier.replace("snat", "marksnat");
+        String changed = Files.readString(config).replace("snat", "marksnat");
         Files.writeString(config, changed);
         setup();
         assertThat(config).hasContent(changed);

@@ -46,17 +46,6 @@ class HandBackCommandTest {
     }
 
     @Test
-    void runningAgentOfAnEarlierReleaseIsToBeEndedFirst() throws Exception {
-        agent.on("GET /status", 200, "");
-        agent.on("POST /hand-back", 404, "404 page not found");
-
-        assertThat(handBack("--name=00:00:00:00:00:01")).isEqualTo(Console.FAILED);
-
-        assertThat(agent.err()).contains("stop it first");
-        assertThat(handedBack).isEmpty();
-    }
-
-    @Test
     void withoutSavedAddressesNothingIsChanged() {
         agent.hangsUpOn("GET /status");
 

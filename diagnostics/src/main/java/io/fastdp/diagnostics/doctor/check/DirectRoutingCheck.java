@@ -126,7 +126,6 @@ final class DirectRoutingCheck implements Check {
                         + OR_TURN_OFF;
             case NOT_OFFERED ->
                 "start the other node's agent with --direct-routing, and upgrade it if it is older; otherwise run `fastdp doctor` there";
-            case FORWARDING_OFF -> "restart the agent, which is of an earlier release that needs IP forwarding";
             case STATEFUL_FILTER ->
                 "let the firewall of the hypervisor or the network pass all packets within the containers' range,"
                         + " including those that its connection tracking considers invalid" + OR_TURN_OFF;

@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.doctor.reading;
 
-import io.fastdp.base.log.Problem;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.diagnostics.report.AgentReport;
@@ -143,8 +142,6 @@ public final class AgentReader {
         }
         Optional<AgentReport> second = scan.read("agent's report", Optional.empty(), () -> Optional.of(report()));
         AgentReport latest = second.or(() -> earlier).orElseThrow();
-        List<Problem> problems =
-                scan.read("agent's problems", latest.problems().orElse(List.of()), () -> agent.problems(latest));
         Map<Counter, Long> grown = ProtocolCounters.increases(counters, metrics());
         // Without a second report, no state is known to be persistent.
         return new AgentSnapshot(
@@ -152,7 +149,7 @@ public final class AgentReader {
                 agent.address(),
                 second.isPresent() ? earlier : Optional.empty(),
                 Optional.of(latest),
-                problems,
+                latest.problems().orElse(List.of()),
                 grown);
     }
 

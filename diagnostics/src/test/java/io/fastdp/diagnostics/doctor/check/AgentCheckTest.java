@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.reading.AgentSnapshot.State;
 import io.fastdp.diagnostics.doctor.reading.CpuLoad;
@@ -15,7 +16,7 @@ class AgentCheckTest {
     @Test
     void clockOfAnotherNodeIsNamedFirst() {
         assertThat(SimulatedReadings.firstAfter(
-                        node -> node.troubles.add("the clock of node02 is 7200 s ahead of this node's")))
+                        node -> node.add(ProblemCode.OTHER, "the clock of node02 is 7200 s ahead of this node's")))
                 .contains("clock of node02 is 7200 s ahead");
     }
 
@@ -27,14 +28,15 @@ class AgentCheckTest {
 
     @Test
     void programThatChangesDevicesIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.troubles.add("another program changed weave")))
+        assertThat(SimulatedReadings.firstAfter(
+                        node -> node.add(ProblemCode.DEVICES_CHANGED, "another program changed weave")))
                 .contains("another program changed weave");
     }
 
     @Test
     void rulesInTheWrongBackendIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node ->
-                        node.troubles.add("host rules: iptables-nft (iptables-legacy drops what is forwarded)")))
+        assertThat(SimulatedReadings.firstAfter(node -> node.add(
+                        ProblemCode.HOST_RULES, "host rules: iptables-nft (iptables-legacy drops what is forwarded)")))
                 .contains("host rules: iptables-nft (iptables-legacy drops");
     }
 
@@ -60,7 +62,7 @@ class AgentCheckTest {
     @Test
     void mainThreadThatHangsIsNamedUnlessTheAgentHasNoProcessor() {
         SimulatedReadings node = new SimulatedReadings();
-        node.live = "the agent has been at one piece of work for 70 s";
+        node.add(ProblemCode.AGENT_HUNG, "the main thread has been busy for 70 s");
         assertThat(node.first().what()).isEqualTo("the agent hangs: its main thread is not making progress");
 
         node.load = new CpuLoad(0, 0, false, Duration.ofMillis(10), Duration.ofSeconds(9), false);

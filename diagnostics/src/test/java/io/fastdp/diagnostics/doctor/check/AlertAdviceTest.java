@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.reading.AgentSnapshot.State;
 import io.fastdp.diagnostics.report.StatusSource;
@@ -42,10 +43,8 @@ class AlertAdviceTest {
             Map.entry(
                     "FastdpSlowPath",
                     connection(SimulatedReadings.overSleeve(
-                            "the peer no longer receives our frames (UDP blocked?)", false))),
-            Map.entry(
-                    "FastdpNoDatapath",
-                    connection(SimulatedReadings.overSleeve("this node has no openvswitch", false))),
+                            "not_received", "the peer no longer receives our frames (UDP blocked?)", false))),
+            Map.entry("FastdpNoDatapath", node -> node.useOnlySleeve("openvswitch_missing")),
             Map.entry(
                     "FastdpDirectRoutingBlocked",
                     node -> node.directRouting =
@@ -66,7 +65,8 @@ class AlertAdviceTest {
             Map.entry("FastdpAddressesOutOfReach", node -> node.ipam = node.ipam.replace("true", "false")),
             Map.entry(
                     "FastdpPodsWaitForAddresses", node -> node.ipam += ",\"PendingAllocates\":[\"web 10.32.0.0/12\"]"),
-            Map.entry("FastdpPoliciesNotInForce", node -> node.troubles.add("network policies: no nftables")));
+            Map.entry(
+                    "FastdpPoliciesNotInForce", node -> node.add(ProblemCode.OTHER, "network policies: no nftables")));
 
     private static Consumer<SimulatedReadings> connection(String connection) {
         return node -> node.connections = List.of(connection);

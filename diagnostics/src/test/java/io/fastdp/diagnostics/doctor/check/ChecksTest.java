@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.Finding.Severity;
 import io.fastdp.diagnostics.doctor.reading.AgentSnapshot;
@@ -24,9 +25,9 @@ class ChecksTest {
         SimulatedReadings node = new SimulatedReadings();
         node.vports = Optional.empty();
         Stream.of("datapath", "vethwe-datapath", "vethwe-sleeve").forEach(node::remove);
-        node.connections = List.of(
-                SimulatedReadings.overSleeve("this node has no fast datapath: started with --no-fastdp", false));
-        node.troubles = List.of(
+        node.useOnlySleeve("no_fastdp_flag");
+        node.add(
+                ProblemCode.SLEEVE_FALLBACK,
                 "1 of 1 connections by sleeve, which is slower: this node has no fast datapath: started with --no-fastdp");
 
         assertThat(node.findings()).isEmpty();

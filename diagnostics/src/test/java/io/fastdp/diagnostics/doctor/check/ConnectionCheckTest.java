@@ -2,37 +2,45 @@ package io.fastdp.diagnostics.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.log.Problem;
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.finding.ClusterFindings;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.BlockingRule;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ConnectionCheckTest {
+    private static final Problem SILENCE = new Problem(
+            ProblemCode.VXLAN_NOT_RECEIVED,
+            "UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) does not arrive here",
+            Optional.of("00:00:00:00:00:02"));
+
     @Test
     void vxlanThatDoesNotArriveThereIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(
-                        SimulatedReadings.overSleeve("the peer no longer receives our frames (UDP blocked?)", false))))
+        assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(SimulatedReadings.overSleeve(
+                        "not_received", "the peer no longer receives our frames (UDP blocked?)", false))))
                 .contains("UDP 6784 (VXLAN) from here does not arrive at 00:00:00:00:00:02(node02)");
     }
 
     @Test
     void vxlanThatDoesNotArriveHereIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.connections =
-                        List.of(SimulatedReadings.overSleeve("no heartbeat arrived for 60 s (UDP blocked?)", false))))
+        assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(SimulatedReadings.overSleeve(
+                        "silence", "no heartbeat arrived for 60 s (UDP blocked?)", false))))
                 .contains("UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) does not arrive here");
     }
 
     @Test
     void whatReachesTheDeviceIsDroppedByThisHost() {
         assertThat(SimulatedReadings.firstAfter(node -> {
-                    node.connections = List.of(
-                            SimulatedReadings.overSleeve("no heartbeat arrived for 60 s (UDP blocked?)", false));
+                    node.connections = List.of(SimulatedReadings.overSleeve(
+                            "silence", "no heartbeat arrived for 60 s (UDP blocked?)", false));
                     node.grown.put("tunnel from 172.17.0.12", 2L);
                 }))
                 .contains("from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
         assertThat(SimulatedReadings.firstAfter(node -> {
-                    node.troubles = List.of("UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) does not arrive here");
+                    node.add(SILENCE);
                     node.grown.put("tunnel from 172.17.0.12", 2L);
                 }))
                 .contains("from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
@@ -40,8 +48,8 @@ class ConnectionCheckTest {
 
     @Test
     void blockedEspIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.connections =
-                        List.of(SimulatedReadings.overSleeve("no heartbeat arrived for 60 s (UDP blocked?)", true))))
+        assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(
+                        SimulatedReadings.overSleeve("silence", "no heartbeat arrived for 60 s (UDP blocked?)", true))))
                 .contains("ESP (IP protocol 50) from 00:00:00:00:00:02(node02) does not arrive here");
     }
 
@@ -133,7 +141,7 @@ class ConnectionCheckTest {
         assertThat(
                         SimulatedReadings.firstAfter(
                                 node -> node.router =
-                                        "\"Port\":6783,\"PodMTU\":{\"MTU\":1350,\"Reason\":\"path to b by VXLAN; the route promises 1450 in vain\"}"))
+                                        "\"Port\":6783,\"PodMTU\":{\"MTU\":1350,\"Reason\":\"path to b by VXLAN; the route promises 1450 in vain\",\"BlackHole\":true}"))
                 .contains("a hop drops large packets");
     }
 
@@ -143,10 +151,7 @@ class ConnectionCheckTest {
 
     @Test
     void silenceThatOnlyTheAgentKnowsOfIsNamedFirst() {
-        String silence = "UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) does not arrive here";
-
-        assertThat(SimulatedReadings.firstAfter(node -> node.troubles.add(silence)))
-                .startsWith(silence);
+        assertThat(SimulatedReadings.firstAfter(node -> node.add(SILENCE))).startsWith(SILENCE.text());
     }
 
     @Test
@@ -154,7 +159,7 @@ class ConnectionCheckTest {
         ClusterFindings cluster = new ClusterFindings();
         for (String name : List.of("a", "b")) {
             SimulatedReadings node = new SimulatedReadings();
-            String connection = SimulatedReadings.overSleeve("IPsec: refused on " + name, true)
+            String connection = SimulatedReadings.overSleeve("encryption", "IPsec: refused on " + name, true)
                     .replace("node02", name);
             node.connections = List.of(connection, connection.replace("0.12", "0.13"));
             Checks.evaluate(node.readings()).forEach(finding -> cluster.add(name, finding));

@@ -34,7 +34,6 @@ class DirectRoutingCheckTest {
         "not_offered, other node's agent with --direct-routing",
         "stateful_filter, connection tracking",
         "host_ipsec, ip xfrm policy",
-        "forwarding_off, restart the agent",
         "probes_lost, source/destination check"
     })
     void aTunnelledPathIsAWarningWithItsFix(String reason, String fix) {

@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.reading.AgentSnapshot.State;
 import io.fastdp.diagnostics.doctor.reading.DoctorFileReader;
 import io.fastdp.diagnostics.doctor.reading.DoctorScan;
@@ -38,7 +39,7 @@ class KernelCheckTest {
     void flawThatTheAgentReportsIsNamedOnce() {
         SimulatedReadings node = new SimulatedReadings();
         node.rules = Optional.of(new InstalledRules(List.of("iptables-nft"), "in this version's words"));
-        node.troubles.add("host rules: iptables-nft (iptables-legacy drops what is forwarded)");
+        node.add(ProblemCode.HOST_RULES, "host rules: iptables-nft (iptables-legacy drops what is forwarded)");
 
         assertThat(node.findings()).hasSize(1);
     }
@@ -71,22 +72,19 @@ class KernelCheckTest {
 
     @Test
     void missingOpenvswitchIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(SimulatedReadings.overSleeve(
-                        "this node has no fast datapath: this kernel has no openvswitch", false))))
+        assertThat(SimulatedReadings.firstAfter(node -> node.useOnlySleeve("openvswitch_missing")))
                 .contains("the kernel module openvswitch is missing");
     }
 
     @Test
     void missingVxlanIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(SimulatedReadings.overSleeve(
-                        "this node has no fast datapath: this kernel has no VXLAN: load the module vxlan", false))))
+        assertThat(SimulatedReadings.firstAfter(node -> node.useOnlySleeve("openvswitch_lacks_vxlan")))
                 .contains("the kernel module vxlan is missing");
     }
 
     @Test
     void datapathThatCannotBeMadeIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(SimulatedReadings.overSleeve(
-                        "this node has no fast datapath: UDP port 6784, needed for VXLAN, is in use", false))))
+        assertThat(SimulatedReadings.firstAfter(node -> node.useOnlySleeve("vxlan_port_in_use")))
                 .contains("this node has no datapath");
     }
 
@@ -108,7 +106,7 @@ class KernelCheckTest {
         SimulatedReadings node = new SimulatedReadings();
         node.files = new DoctorFileReader(root, CniDirectories.USUAL)
                 .read(root + "/weave", List.of(), new DoctorScan(DoctorTimeout.DEFAULT, part -> {}));
-        node.connections = List.of(SimulatedReadings.overSleeve("this node has no openvswitch", false));
+        node.useOnlySleeve("openvswitch_missing");
 
         assertThat(node.first().toDo())
                 .contains("dnf install kernel-modules-core")

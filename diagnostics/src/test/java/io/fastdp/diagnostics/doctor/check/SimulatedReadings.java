@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.doctor.check;
 
 import io.fastdp.base.log.Problem;
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.device.BridgeFeature;
 import io.fastdp.diagnostics.doctor.finding.Finding;
@@ -41,7 +42,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** The readings of a simulated node, which is healthy until a test changes something. */
 public final class SimulatedReadings {
@@ -51,14 +51,13 @@ public final class SimulatedReadings {
     private static final int UP = 1;
 
     AgentSnapshot.State state = AgentSnapshot.State.RESPONDING;
-    List<String> troubles = new ArrayList<>();
-    String live = "ok";
+    private final List<Problem> problems = new ArrayList<>();
     List<String> connections = new ArrayList<>(List.of(ESTABLISHED));
     String router = "\"Port\":6783";
     String ipam =
             "\"Range\":\"10.32.0.0/12\",\"Entries\":[{\"Peer\":\"00:00:00:00:00:02\",\"Nickname\":\"node02\",\"Size\":9,\"IsKnownPeer\":true}]";
 
-    /** The top-level fields with codes. Blank for an agent of a release without codes, whose status page lists {@link #troubles}. */
+    /** Further top-level fields. Without {@code Problems}, the connections get their codes as those of Weave Net do. */
     String codes = "";
 
     Map<StatusSource.Counter, Long> agentGrown = new HashMap<>();
@@ -130,12 +129,13 @@ public final class SimulatedReadings {
                 .formatted(state, info, attributes);
     }
 
-    /** A connection that has fallen back to sleeve for this reason. */
-    static String overSleeve(String reason, boolean encrypted) {
-        return connection(
-                "established",
-                "sleeve 00:00:00:00:00:02(node02)",
-                "{\"name\":\"sleeve\",\"encrypted\":" + encrypted + ",\"reason\":\"" + reason + "\"}");
+    /** A connection that has fallen back to sleeve, with the code and the text of the reason. */
+    static String overSleeve(String code, String reason, boolean encrypted) {
+        return """
+                {"Address":"172.17.0.12:6783","Outbound":true,"State":"established",
+                 "Info":"sleeve 00:00:00:00:00:02(node02)","Name":"00:00:00:00:00:02","NickName":"node02",
+                 "Fallback":"%s","Attrs":{"name":"sleeve","encrypted":%s,"reason":"%s"}}
+                """.formatted(code, encrypted, reason);
     }
 
     static Link link(int index, String name, String kind, int master, int flags) {
@@ -205,7 +205,7 @@ public final class SimulatedReadings {
     public NodeReadings readings() {
         Optional<AgentReport> report = Optional.of(report());
         AgentSnapshot pages = state == AgentSnapshot.State.RESPONDING
-                ? new AgentSnapshot(state, "127.0.0.1:6784", report, report, problems(report.get()), agentGrown)
+                ? new AgentSnapshot(state, "127.0.0.1:6784", report, report, allProblems(report.get()), agentGrown)
                 : AgentSnapshot.without(state, "127.0.0.1:6784");
         return new NodeReadings(
                 pages,
@@ -252,13 +252,26 @@ public final class SimulatedReadings {
         }
     }
 
-    private List<Problem> problems(AgentReport report) {
-        String status = troubles.stream().map(line -> "Problem: " + line + "\n").collect(Collectors.joining());
-        try {
-            return new ReportReader("", Map.of("/status", status, "/live", live)::get).problems(report);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private List<Problem> allProblems(AgentReport report) {
+        List<Problem> all = new ArrayList<>(report.problems().orElse(List.of()));
+        all.addAll(problems);
+        return all;
+    }
+
+    void add(ProblemCode code, String text) {
+        problems.add(new Problem(code, text));
+    }
+
+    void add(Problem problem) {
+        problems.add(problem);
+    }
+
+    /** Leaves the node without a kernel data path, for the reason with this code. */
+    void useOnlySleeve(String skipped) {
+        connections = List.of(overSleeve("no_datapath", "this node has no fast datapath", false));
+        codes = ",'Problems':[],'DataPath':{'Type':'sleeve','Skipped':[{'Code':'%s','Text':'a reason'}]}"
+                .formatted(skipped)
+                .replace('\'', '"');
     }
 
     List<Finding> findings() {

@@ -15,14 +15,15 @@ import org.junit.jupiter.api.Test;
 class AgentReaderTest {
     private static final String REPORT = """
         {"Router":{"Name":"n","NickName":"","Port":6783,"Connections":null,"UnicastRoutes":[],"MACs":null},
-         "Host":{"Bridge":"b","Datapath":"d","DBPrefix":"/p"}}
+         "Host":{"Bridge":"b","Datapath":"d","DBPrefix":"/p"},
+         "Problems":[{"Code":"devices_changed","Text":"no bridge"},{"Code":"other","Text":"a: b"}]}
         """;
 
     private static StatusSource agent(String report, Queue<String> metrics) {
         return new ReportReader("here", page -> switch (page) {
             case "/metrics" -> metrics.remove();
             case "/report?tables=false" -> report;
-            default -> "   NotReady: no bridge\n    Problem: a: b\n    Version: 1\n";
+            default -> throw new AssertionError("asked for " + page);
         });
     }
 

@@ -170,7 +170,7 @@ public final class OpenvswitchSetup {
 
     /**
      * Removes the veth pair between a deleted datapath and the agent. The kernel removes the devices of that datapath's
-     * VXLAN vports with it, which frees their UDP ports and the name {@link DeviceNames#PROBE}.
+     * VXLAN vports with it, which frees their UDP ports.
      */
     public static void removeLeftovers(RouteNetlink route) throws NetlinkException {
         Optional<Link> end = route.links()

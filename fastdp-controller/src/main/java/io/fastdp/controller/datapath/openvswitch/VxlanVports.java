@@ -7,11 +7,9 @@ import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.device.SkipReason.Code;
 import io.fastdp.controller.device.UndoLog;
 import io.fastdp.netlink.Errno;
-import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.ExternalVxlanDevice;
 import io.fastdp.netlink.route.Link;
-import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
@@ -91,18 +89,6 @@ final class VxlanVports {
         }
     }
 
-    /**
-     * Returns the parent of the vports' devices, after giving it the alternative name {@link DeviceNames#PROBE}. The
-     * release 290da586 does not know these devices, but it deletes the link of that name when it starts. A rollback
-     * therefore finds the UDP ports free, even if this agent was killed.
-     */
-    private LinkIndex prepareParent() throws IOException {
-        LinkIndex parent = LinkSettings.present(route, DeviceNames.CAPTURE).index();
-        NetlinkCalls.attempt(
-                () -> route.links().addAlternativeName(parent, DeviceNames.PROBE), Errno.EEXIST, Errno.EOPNOTSUPP);
-        return parent;
-    }
-
     private Vport create(VportSpec.Vxlan spec) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -124,7 +110,11 @@ final class VxlanVports {
 
     /** Detects a failure that kernels 4.2 and 4.3 do not report: if the port is in use, they leave the device down. */
     private Vport created(VportSpec.Vxlan spec) throws IOException {
-        Vport vport = tunnels.create(datapath, spec, receivers, this::prepareParent);
+        Vport vport = tunnels.create(
+                datapath,
+                spec,
+                receivers,
+                () -> LinkSettings.present(route, DeviceNames.CAPTURE).index());
         Optional<Link> device = route.links().get(spec.name());
         if (device.isPresent() && !device.get().isUp()) {
             tunnels.delete(vport);

@@ -329,7 +329,7 @@ public final class DataPathSelector {
      * VXLAN port. Returns whether there was one.
      */
     public static boolean removeProbe(NetlinkKernel kernel, RouteNetlink route) throws NetlinkException {
-        // The kernel also finds a link by its alternative name.
+        // The kernel also finds a link by its alternative name, and the release 0.7.0 gives this one to another link.
         Optional<Link> probe =
                 route.links().get(DeviceNames.PROBE).filter(link -> link.name().equals(DeviceNames.PROBE));
         if (probe.isEmpty()) {

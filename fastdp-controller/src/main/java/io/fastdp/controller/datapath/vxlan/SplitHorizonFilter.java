@@ -96,7 +96,7 @@ final class SplitHorizonFilter implements Closeable {
                 FieldValue.of(Ints.toByteArray((int) arrival.id().value() << Byte.SIZE)));
     }
 
-    /** Deletes the tables, which an agent of an earlier release would not update. */
+    /** Deletes the tables, which nothing would update. Kernels before Linux 5.13 do not delete them with their sockets. */
     @Override
     public synchronized void close() {
         want(SplitHorizon.NONE);

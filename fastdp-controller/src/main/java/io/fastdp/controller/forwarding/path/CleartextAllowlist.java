@@ -47,7 +47,6 @@ public record CleartextAllowlist(ImmutableSet<Network> networks) {
     /**
      * Policies that keep plain frames from leaving for other networks. They name no source, because the kernel looks up
      * the policy again after NAT or a change of route. They drop a packet by requiring a key that does not exist.
-     * Earlier releases therefore recognise them as their own, and remove them after a rollback.
      *
      * <p>The permitted networks are cut out instead of getting policies of their own, which would override the host's
      * IPsec policies for those networks.

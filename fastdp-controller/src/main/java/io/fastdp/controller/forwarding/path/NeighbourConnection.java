@@ -43,7 +43,7 @@ public record NeighbourConnection(
      * @param connection the number that identifies the connection within this agent
      * @param connectionUid identifies the connection in heartbeats, the same at both ends
      * @param peer the other end
-     * @param runsFastdp whether its handshake showed that it runs fastdp; releases before 88542840 do not show it
+     * @param runsFastdp whether its handshake showed that it runs fastdp
      * @param shortId the peer's 12-bit id for VXLAN tunnel ids, if it sent one in the handshake
      * @param home the peer's underlay address at that time; the path may have moved since
      * @param transit what lies between the two ends

@@ -201,9 +201,8 @@ public final class DirectKernel implements Closeable {
         }
     }
 
-    /** Removes all state, also that of earlier releases. */
+    /** Removes all state. */
     public static void remove(NetlinkKernel kernel) throws IOException {
-        FormerRoutes.remove(kernel);
         AgentTable.DIRECT_ON_BRIDGE.remove(kernel);
         AgentTable.DIRECT.remove(kernel);
         try (RouteNetlink route = RouteNetlink.open(kernel)) {

@@ -37,9 +37,9 @@ import java.util.stream.Collectors;
  * chain from-card4  to the probe address → goto probes; from an accepted peer → send it to the port
  *                   leased → count and drop
  * chain probes      leased, from an agreed peer → accept that peer, and send the probe to the agent
- *                   leased, or from an accepted peer → drop
+ *                   leased → drop
  * chain in-PORT     the agent's own frame → goto from-agent
- *                   both addresses are known → restore the MAC addresses and accept; from a card → count and drop
+ *                   both addresses are known → restore the MAC addresses and accept; otherwise → count and drop
  * </pre>
  */
 final class ReceiveRules {
@@ -57,7 +57,6 @@ final class ReceiveRules {
 
     private static final FieldValue TO_THIS_HOST = FieldValue.u8(0);
     private static final long LOCALLY_ADMINISTERED = 0x0200_0000_0000L;
-    private static final PacketField FILLER_PREFIX = PacketField.link(0, 4);
     private static final int WORD = 0xffff;
 
     private static final String PROBES = "probes";
@@ -92,10 +91,7 @@ final class ReceiveRules {
                         Rules.leased(from(PEERS))
                                 .renew(ACCEPTED.name(), PacketField.INCOMING_LINK, SOURCE_MAC)
                                 .forwardTo(node.port().index()),
-                        Rules.leased(NftRule.builder()).drop(),
-                        // After a rollback, an earlier release must not prove a path whose packets these rules still
-                        // take.
-                        from(ACCEPTED).drop()));
+                        Rules.leased(NftRule.builder()).drop()));
         List<NftRule> onCard = new ArrayList<>();
         List<NftRule> onPort = new ArrayList<>(List.of(ProbeRules.divertOwnFrames()));
         for (NodeSettings.Network network : node.networks()) {
@@ -172,10 +168,6 @@ final class ReceiveRules {
                         .writeFrom(DESTINATION_MAC, locals.name(), PacketField.destination(version))
                         .count(RECEIVED)
                         .accept(),
-                // After a rollback, the probes of an earlier release pass this port too.
-                Rules.of(version)
-                        .is(FILLER_PREFIX, FieldValue.of((byte) 2, (byte) 0, (byte) 0, (byte) 0))
-                        .count(REFUSED)
-                        .drop());
+                Rules.of(version).count(REFUSED).drop());
     }
 }

@@ -2,7 +2,6 @@ package io.fastdp.direct.path;
 
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -17,11 +16,6 @@ public record ContainerRanges(Cidr ipv4, Optional<Ipv6Range> ipv6) {
     /** The ranges of the IP versions that containers have, IPv4 first. */
     public List<IpPrefix> prefixes() {
         return ipv6.map(range -> range.addresses(ipv4)).orElseGet(() -> List.of(ipv4.prefix()));
-    }
-
-    /** The IP versions that containers have, IPv4 first. */
-    public List<IpVersion> versions() {
-        return prefixes().stream().map(prefix -> IpVersion.of(prefix.isIpv6())).toList();
     }
 
     /** Whether an address lies in one of the {@link #prefixes}. */

@@ -70,7 +70,7 @@ public final class DirectPaths {
     private static final class Path {
         private final Agreement agreement;
         private final Offer offer;
-        private final FilterCheck filter;
+        private final FilterCheck filter = new FilterCheck();
         private final PathMonitor monitor = new PathMonitor();
         /** From the peer's latest probe or reply. */
         private Digests digests = new Digests(0, 0);
@@ -78,7 +78,6 @@ public final class DirectPaths {
         Path(Agreement agreement, Offer offer) {
             this.agreement = agreement;
             this.offer = offer;
-            this.filter = new FilterCheck(offer.answersTcp());
         }
 
         boolean isDirect() {
@@ -192,7 +191,6 @@ public final class DirectPaths {
                                 probeAddress,
                                 versions.contains(false),
                                 versions.contains(true),
-                                true,
                                 asks));
             }
         }));
@@ -306,8 +304,7 @@ public final class DirectPaths {
             path.digests = probe.digests();
         }
         revision += before.equals(path.whyNot()) ? 0 : 1;
-        // A peer that cannot detect a stateful filter keeps the tunnel only if its probes get no reply.
-        return probe.reply() || !(path.offer.answersTcp() || path.filter.isClear())
+        return probe.reply()
                 ? Optional.empty()
                 : Optional.of(probe(id, path, probe.kind(), true, probe.sequence(), digests.apply(id.peer())));
     }

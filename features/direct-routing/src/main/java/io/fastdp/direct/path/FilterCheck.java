@@ -17,15 +17,10 @@ final class FilterCheck {
     /** The pause between two rounds. A round begins with the next ordinary probe after it. */
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    private final List<Probe.Kind> kinds;
     private final Set<Probe.Kind> unanswered = EnumSet.noneOf(Probe.Kind.class);
     private boolean hasPassed;
     private int misses;
     private Duration nextRound = Duration.ZERO;
-
-    FilterCheck(boolean peerAnswersTcp) {
-        kinds = peerAnswersTcp ? List.of(Probe.Kind.SYN_ACK, Probe.Kind.ACK) : List.of(Probe.Kind.TRUNCATED);
-    }
 
     /** Whether the latest decided round has found no filter. */
     boolean isClear() {
@@ -44,7 +39,7 @@ final class FilterCheck {
     /** Returns the kinds of probes that must accompany an ordinary probe now. */
     List<Probe.Kind> probes(Duration now) {
         if (unanswered.isEmpty() && now.compareTo(nextRound) >= 0) {
-            unanswered.addAll(kinds);
+            unanswered.addAll(List.of(Probe.Kind.SYN_ACK, Probe.Kind.ACK));
             nextRound = now.plus(INTERVAL);
         }
         return List.copyOf(unanswered);

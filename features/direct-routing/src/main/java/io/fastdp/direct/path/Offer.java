@@ -15,24 +15,19 @@ import java.util.Optional;
  * @param probeAddress the container address that the offering node uses for probes
  * @param hasIpv4 whether the node's containers have IPv4 addresses
  * @param hasIpv6 the same for IPv6
- * @param answersTcp whether the agent answers TCP probes, and so looks for a stateful filter itself
  * @param wantsReply whether the peer must answer with its own offer
  */
 public record Offer(
-        long token,
-        MacAddress mac,
-        Inet4Address probeAddress,
-        boolean hasIpv4,
-        boolean hasIpv6,
-        boolean answersTcp,
-        boolean wantsReply) {
-    /** The releases that sent version 1 routed packets through the host, and ignore this version. */
+        long token, MacAddress mac, Inet4Address probeAddress, boolean hasIpv4, boolean hasIpv6, boolean wantsReply) {
     private static final byte VERSION = 2;
 
     private static final int WANTS_REPLY = 1;
     private static final int NO_IPV4 = 2;
     private static final int NO_IPV6 = 4;
+
+    /** Without this flag, the path could not be checked for a stateful filter, so the offer is ignored. */
     private static final int ANSWERS_TCP = 8;
+
     private static final int BYTES = 2 + Long.BYTES + MacAddress.BYTES + Integer.BYTES;
 
     public byte[] encode() {
@@ -41,7 +36,7 @@ public record Offer(
                 .put((byte) ((wantsReply ? WANTS_REPLY : 0)
                         | (hasIpv4 ? 0 : NO_IPV4)
                         | (hasIpv6 ? 0 : NO_IPV6)
-                        | (answersTcp ? ANSWERS_TCP : 0)))
+                        | ANSWERS_TCP))
                 .putLong(token);
         mac.writeTo(out);
         return out.put(probeAddress.getAddress()).array();
@@ -49,7 +44,7 @@ public record Offer(
 
     /** Returns empty for another version or a malformed message. Later releases may append fields. */
     public static Optional<Offer> decode(byte[] payload) {
-        if (payload.length < BYTES || payload[0] != VERSION) {
+        if (payload.length < BYTES || payload[0] != VERSION || (payload[1] & ANSWERS_TCP) == 0) {
             return Optional.empty();
         }
         ByteBuffer in = ByteBuffer.wrap(payload).position(2);
@@ -59,13 +54,12 @@ public record Offer(
                 InetSocketName.toAddress(in.getInt()),
                 (payload[1] & NO_IPV4) == 0,
                 (payload[1] & NO_IPV6) == 0,
-                (payload[1] & ANSWERS_TCP) != 0,
                 (payload[1] & WANTS_REPLY) != 0);
         return offer.mac.isGroup() || offer.mac.isZero() ? Optional.empty() : Optional.of(offer);
     }
 
     Offer wantingReply(boolean wanted) {
-        return new Offer(token, mac, probeAddress, hasIpv4, hasIpv6, answersTcp, wanted);
+        return new Offer(token, mac, probeAddress, hasIpv4, hasIpv6, wanted);
     }
 
     boolean has(boolean ipv6) {

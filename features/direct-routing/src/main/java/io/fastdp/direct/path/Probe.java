@@ -47,7 +47,7 @@ public record Probe(
     /** Each kind of TCP probe and of reply has its own source port, so that none creates state for another. */
     private static final int FIRST_TCP_PORT = 49152;
 
-    /** The sequence number by which the reply to a truncated probe is recognised. */
+    /** The sequence number of a TCP probe, which carries none. */
     static final long UNNUMBERED = -1;
 
     /** A stateful filter passes ordinary probes, and drops at least one of the other kinds. */
@@ -57,12 +57,7 @@ public record Probe(
         /** The answer to a SYN that the network has not seen. */
         SYN_ACK,
         /** A segment of a connection whose handshake the network has not seen. */
-        ACK,
-        /**
-         * A UDP datagram that is shorter than its header says. Linux's conntrack considers it invalid, and the releases
-         * that ignore TCP probes answer it.
-         */
-        TRUNCATED
+        ACK
     }
 
     /**
@@ -83,21 +78,20 @@ public record Probe(
      */
     public byte[] encode(int size, int sourcePort) {
         return switch (kind) {
-            case ORDINARY -> datagram(size, sourcePort, 0);
-            case TRUNCATED -> datagram(0, sourcePort, reply ? 0 : 1);
+            case ORDINARY -> datagram(size, sourcePort);
             case SYN_ACK -> segment(FIRST_TCP_PORT, SYN_ACK_FLAGS);
             case ACK -> segment(FIRST_TCP_PORT + 2, ACK_FLAGS);
         };
     }
 
-    private byte[] datagram(int size, int sourcePort, int missingBytes) {
+    private byte[] datagram(int size, int sourcePort) {
         int header = IpVersion.of(isIpv6()).headerLength();
         int length = Math.max(size - header, UDP_HEADER + BODY);
         ByteBuffer out = ByteBuffer.allocate(header + length);
         out.put(ipHeader(UDP, length));
         out.putShort((short) sourcePort)
                 .putShort((short) PORT)
-                .putShort((short) (length + missingBytes))
+                .putShort((short) length)
                 .putShort((short) 0);
         out.put(VERSION).put((byte) (reply ? 1 : 0)).putLong(token).putLong(sequence);
         out.putLong(digests.ofSender()).putLong(digests.ofReceiver());
@@ -172,8 +166,7 @@ public record Probe(
         long token = in.getLong();
         long sequence = in.getLong();
         Digests digests = new Digests(in.getLong(), in.getLong());
-        Kind kind = sequence == UNNUMBERED ? Kind.TRUNCATED : Kind.ORDINARY;
-        return Optional.of(new Probe(source, destination, reply, token, sequence, digests, kind));
+        return Optional.of(new Probe(source, destination, reply, token, sequence, digests, Kind.ORDINARY));
     }
 
     private static Optional<Probe> ofSegment(InetAddress source, InetAddress destination, ByteBuffer in) {

@@ -16,10 +16,8 @@ public enum TunnelReason {
     ENCRYPTED,
     /** The peer is behind a router, or is reached over a link that is not plain Ethernet. */
     OTHER_SEGMENT,
-    /** The peer has not offered direct routing. It lacks the flag, runs an earlier release, or has a reason of its own. */
+    /** The peer has not offered direct routing. It lacks the flag, or has a reason of its own. */
     NOT_OFFERED,
-    /** IP forwarding is off on this node. Only the releases up to 0.5.0 need it. */
-    FORWARDING_OFF,
     /** The first probes are under way. */
     PROBING,
     /** All or many probes get no reply. The network drops packets with container addresses. */

@@ -28,7 +28,7 @@ class DirectPathsTest {
     private static final Optional<Segment> SEGMENT =
             Optional.of(new Segment(new LinkIndex(2), "eth0", MacAddress.of(1)));
     private static final Neighbour NEIGHBOUR = new Neighbour(1, false, false, SEGMENT);
-    private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true, false, true, true);
+    private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true, false, true);
     private static final Digests THEIR_DIGESTS = new Digests(1, 2);
     private static final Digests OUR_DIGESTS = new Digests(3, 4);
     private static final Probe PROBE = new Probe(THEIRS, OWN, false, TOKEN, 5, THEIR_DIGESTS, Probe.Kind.ORDINARY);
@@ -118,7 +118,7 @@ class DirectPathsTest {
     void offerOfAForeignOrOurOwnAddressIsIgnored(String address) {
         paths.connected(Map.of(PEER, NEIGHBOUR));
 
-        paths.offered(PEER, new Offer(22, OFFER.mac(), Cidr.parseAddress(address), true, true, true, true));
+        paths.offered(PEER, new Offer(22, OFFER.mac(), Cidr.parseAddress(address), true, true, true));
 
         assertThat(reasons()).startsWith(TunnelReason.NOT_OFFERED);
     }
@@ -151,7 +151,7 @@ class DirectPathsTest {
         paths.offered(PEER, OFFER);
 
         assertThat(paths.offers(DirectPaths.TICK))
-                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, true, false)));
+                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, false)));
         assertThat(paths.offers(DirectPaths.TICK.multipliedBy(2))).isEmpty();
     }
 
@@ -161,7 +161,7 @@ class DirectPathsTest {
         paths.offers(Duration.ZERO);
 
         assertThat(paths.offers(Duration.ofSeconds(2)))
-                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, true, true)));
+                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, true)));
     }
 
     @Test
@@ -184,26 +184,11 @@ class DirectPathsTest {
         PeerName duplicate = PeerName.of(3);
         agree();
         paths.connected(Map.of(PEER, NEIGHBOUR, duplicate, NEIGHBOUR));
-        paths.offered(duplicate, new Offer(33, MacAddress.of(3), THEIRS, true, true, true, false));
+        paths.offered(duplicate, new Offer(33, MacAddress.of(3), THEIRS, true, true, false));
 
         paths.connected(Map.of(PEER, NEIGHBOUR));
 
         assertThat(received(PROBE).map(Probe::token)).contains(OFFER.token());
-    }
-
-    @Test
-    void earlierReleaseGetsRepliesOnlyWhileTruncatedProbesPass() {
-        paths.connected(Map.of(PEER, NEIGHBOUR));
-        paths.offered(PEER, new Offer(22, OFFER.mac(), THEIRS, true, false, false, true));
-        assertThat(received(PROBE)).isEmpty();
-
-        answerForTwentySeconds(Duration.ZERO, Probe.Kind.ORDINARY, Probe.Kind.TRUNCATED);
-        assertThat(paths.direct()).containsOnlyKeys(PATH);
-        assertThat(received(PROBE)).isPresent();
-
-        answerForTwentySeconds(Duration.ofSeconds(20), Probe.Kind.ORDINARY);
-        assertThat(reasons()).startsWith(TunnelReason.STATEFUL_FILTER);
-        assertThat(received(PROBE)).isEmpty();
     }
 
     @Test

@@ -15,14 +15,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OfferTest {
-    private static final String BYTES = "02" + "01" + "0102030405060708" + "02aabbccddee" + "0a200001";
+    private static final String BYTES = "02" + "09" + "0102030405060708" + "02aabbccddee" + "0a200001";
     private static final Offer OFFER = new Offer(
             0x0102030405060708L,
             MacAddress.parse("02:aa:bb:cc:dd:ee"),
             Cidr.parseAddress("10.32.0.1"),
             true,
             true,
-            false,
             true);
 
     private static Optional<Offer> decode(String hex) {
@@ -32,30 +31,27 @@ class OfferTest {
     @Test
     void wireFormatIsFixed() {
         assertThat(HexFormat.of().formatHex(OFFER.encode())).isEqualTo(BYTES);
-        assertThat(HexFormat.of().formatHex(OFFER.wantingReply(false).encode())).isEqualTo("0200" + BYTES.substring(4));
+        assertThat(HexFormat.of().formatHex(OFFER.wantingReply(false).encode())).isEqualTo("0208" + BYTES.substring(4));
         assertThat(decode(BYTES)).contains(OFFER);
     }
 
     @ParameterizedTest
-    @CsvSource({"02, false, true", "04, true, false", "06, false, false"})
+    @CsvSource({"0a, false, true", "0c, true, false", "0e, false, false"})
     void flagsExcludeIpVersions(String flags, boolean ipv4, boolean ipv6) {
-        Offer offer = new Offer(OFFER.token(), OFFER.mac(), OFFER.probeAddress(), ipv4, ipv6, false, false);
+        Offer offer = new Offer(OFFER.token(), OFFER.mac(), OFFER.probeAddress(), ipv4, ipv6, false);
 
         assertThat(HexFormat.of().formatHex(offer.encode())).isEqualTo("02" + flags + BYTES.substring(4));
         assertThat(Offer.decode(offer.encode())).contains(offer);
     }
 
     @Test
-    void flagAnnouncesTcpProbes() {
-        Offer offer = new Offer(OFFER.token(), OFFER.mac(), OFFER.probeAddress(), true, true, true, false);
-
-        assertThat(HexFormat.of().formatHex(offer.encode())).isEqualTo("0208" + BYTES.substring(4));
-        assertThat(Offer.decode(offer.encode())).contains(offer);
+    void offerOfAPeerThatIgnoresTcpProbesIsRefused() {
+        assertThat(decode("0201" + BYTES.substring(4))).isEmpty();
     }
 
     @Test
     void fieldsAndFlagsOfLaterReleasesAreIgnored() {
-        assertThat(decode("02f0" + BYTES.substring(4) + "cafe")).contains(OFFER.wantingReply(false));
+        assertThat(decode("02f8" + BYTES.substring(4) + "cafe")).contains(OFFER.wantingReply(false));
     }
 
     @Test

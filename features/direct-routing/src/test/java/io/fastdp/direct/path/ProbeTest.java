@@ -73,23 +73,6 @@ class ProbeTest {
         assertThat(decode(bytes)).contains(probe);
     }
 
-    @Test
-    void truncatedKindClaimsOneByteMoreThanItHasAndHasAnOrdinaryReply() {
-        byte[] packet = outOfState(IPV4, Probe.Kind.TRUNCATED, false).encode(1400, 1);
-        Probe reply = new Probe(
-                IPV4.source(),
-                IPV4.destination(),
-                true,
-                TOKEN,
-                ByteBuffer.wrap(packet).getLong(38),
-                DIGESTS,
-                Probe.Kind.ORDINARY);
-
-        assertThat(ByteBuffer.wrap(packet).getShort(24)).isEqualTo((short) (packet.length - 20 + 1));
-        assertThat(Probe.decode(ByteBuffer.wrap(reply.encode(1400, 1))).map(Probe::kind))
-                .contains(Probe.Kind.TRUNCATED);
-    }
-
     private static Probe outOfState(Probe ends, Probe.Kind kind, boolean reply) {
         return new Probe(
                 ends.source(), ends.destination(), reply, TOKEN, Probe.UNNUMBERED, new Probe.Digests(0, 0), kind);

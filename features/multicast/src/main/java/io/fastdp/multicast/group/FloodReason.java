@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** Why a node is sent the frames of all groups. */
 public enum FloodReason {
-    /** Its running agent has announced nothing: it lacks the flag, is of an earlier release, or is Weave Net's. */
+    /** Its running agent has announced nothing: it lacks the flag, or is Weave Net's. */
     NOT_ANNOUNCED,
     /** Its agent is not connected to the mesh, or does not respond. */
     AGENT_AWAY,

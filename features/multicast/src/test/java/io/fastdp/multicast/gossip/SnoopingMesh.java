@@ -15,9 +15,9 @@ import java.util.Optional;
 final class SnoopingMesh {
     enum Kind {
         SNOOPING,
-        /** An agent without the flag, or of release 0.4.0. */
+        /** An agent without the flag. */
         PLAIN,
-        /** A peer that also gossips the whole topology, as Weave Net and earlier releases do. */
+        /** A peer that also gossips the whole topology, as Weave Net does. */
         LEGACY
     }
 

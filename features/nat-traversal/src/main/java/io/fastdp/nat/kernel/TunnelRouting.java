@@ -43,9 +43,7 @@ final class TunnelRouting {
                 .orElse(Integer.MAX_VALUE);
         DestinationRule wanted = new DestinationRule(Math.max(1, Math.min(USUAL_PRIORITY, first - 1)), range, TABLE);
         List<DestinationRule> found = own(rules);
-        if (routes.add(wanted, Route.KERNEL) && found.contains(wanted)) {
-            routes.delete(wanted); // the first of the two, which an earlier release has added without an origin
-        }
+        routes.add(wanted, Route.KERNEL);
         for (DestinationRule old : found) {
             if (!old.to().equals(range)) {
                 remove(routes, old);

@@ -57,7 +57,7 @@ public record Offer(
         /** The follower opens its router, and the leader then sends to the follower's public endpoint. */
         LEADER_PUNCHES,
         FOLLOWER_PUNCHES,
-        /** The same between the endpoints on the LAN, to pass the hosts' firewalls. Earlier releases offer none. */
+        /** The same between the endpoints on the LAN, to pass the hosts' firewalls. */
         LEADER_PUNCHES_ON_LAN;
 
         boolean isAttempt() {

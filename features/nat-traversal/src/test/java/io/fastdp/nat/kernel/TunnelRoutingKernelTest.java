@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetworkNamespace;
-import io.fastdp.netlink.route.DestinationRule;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Route;
 import io.fastdp.netlink.route.RouteEntry;
@@ -18,13 +17,11 @@ class TunnelRoutingKernelTest {
     private static final IpPrefix RANGE = IpPrefix.parse("247.67.0.0/20");
 
     @Test
-    void ruleAndRouteOfAnEarlierReleaseGetTheOriginThatNetworkdSpares() throws IOException {
+    void ruleAndRouteHaveTheOriginThatNetworkdSpares() throws IOException {
         KernelAccess.requireRoot();
         try (NetworkNamespace host = NetworkNamespace.create();
                 RouteNetlink kernel = RouteNetlink.open(host.kernel())) {
             Routes routes = kernel.routes();
-            routes.add(new DestinationRule(100, RANGE, 6790));
-            routes.addUnreachable(RANGE, 6790, 9999);
 
             TunnelRouting.confine(routes, RANGE);
             TunnelRouting.confine(routes, RANGE);

@@ -43,11 +43,6 @@ public final class PackedKeys {
         return new PackedKeys(length, at == packed.length ? packed : Arrays.copyOf(packed, at));
     }
 
-    /** The length of each key, in octets. */
-    int length() {
-        return length;
-    }
-
     public int size() {
         return packed.length / length;
     }

@@ -63,7 +63,7 @@ public final class OwnerGossip extends AnnouncementTable<RankedAddresses> {
         Entry<RankedAddresses> last = entry(self).orElse(NONE);
         return renew(any -> addresses, addresses.size()).flatMap(version -> {
             Map<Address, Long> changes = addresses.changesSince(last.content());
-            // Checksums do not pass agents of earlier releases, so a renewal must not depend on an earlier message.
+            // Checksums do not pass peers of Weave Net, so a renewal must not depend on an earlier message.
             return changes.isEmpty() || changes.size() >= addresses.size()
                     ? parts(Set.of(self))
                     : batch(List.of(new OwnerUpdate(self, version, last.version(), changes)));

@@ -20,7 +20,7 @@ final class DirectRoutingState {
 
     private DirectRoutingState() {}
 
-    /** Returns the tables without set elements and counters, the links, and whatever earlier releases have added. */
+    /** Returns the tables without set elements and counters, the links, and any routes and rules. */
     static List<String> of(Node node) {
         return node.run("sh", "-c", LIST).output().lines().sorted().toList();
     }

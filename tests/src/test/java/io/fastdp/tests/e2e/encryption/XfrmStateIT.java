@@ -10,8 +10,6 @@ import io.fastdp.netlink.xfrm.InstalledAssociation;
 import io.fastdp.netlink.xfrm.Limits;
 import io.fastdp.netlink.xfrm.Policy;
 import io.fastdp.netlink.xfrm.Spi;
-import io.fastdp.netlink.xfrm.XfrmEvents;
-import io.fastdp.netlink.xfrm.XfrmExpiry;
 import io.fastdp.netlink.xfrm.XfrmNetlink;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
@@ -63,7 +61,7 @@ class XfrmStateIT {
             assertThat(carried(one, spi)).isEqualTo(carried(two, spi));
 
             one.ipsec.put(Policy.between(Direction.OUT, one.address, two.address, PORT, REQ_ID));
-            assertThat(one.ipsec.policies()).hasSize(1);
+            assertThat(one.ipsec.allPolicies()).hasSize(1);
         }
     }
 
@@ -89,10 +87,10 @@ class XfrmStateIT {
 
             assertThat(two.ipsec.delete(before)).isTrue();
             assertThat(two.ipsec.delete(before)).as("once more").isFalse();
-            Policy out = one.ipsec.policies().get(0);
+            Policy out = one.ipsec.allPolicies().get(0);
             assertThat(one.ipsec.delete(out)).isTrue();
             assertThat(one.ipsec.delete(out)).as("once more").isFalse();
-            assertThat(one.ipsec.associations()).hasSize(1);
+            assertThat(one.ipsec.allAssociations()).hasSize(1);
         }
     }
 
@@ -124,39 +122,8 @@ class XfrmStateIT {
         }
     }
 
-    @Test
-    void softAndHardExpiryOfAnAssociationAreReported() throws IOException {
-        try (Lab lab = Lab.open();
-                Host one = new Host(lab.node(1));
-                XfrmEvents events = XfrmEvents.open(one.namespace.kernel())) {
-            Limits limits = new Limits(0, 0, Duration.ofSeconds(1), Duration.ofSeconds(3));
-            Association association = new Association(one.address, lab2(), new Spi(0x3000), REQ_ID, limits);
-
-            one.ipsec.add(association, key(3));
-
-            assertThat(next(events)).isEqualTo(new XfrmExpiry.Reached(association, false));
-            assertThat(next(events)).isEqualTo(new XfrmExpiry.Reached(association, true));
-            assertThat(one.ipsec.associations()).isEmpty();
-        }
-    }
-
-    private static Inet4Address lab2() throws IOException {
-        return (Inet4Address) InetAddress.getByName("172.17.0.12");
-    }
-
-    private static XfrmExpiry next(XfrmEvents events) throws IOException {
-        for (int i = 0; i < 20; i++) {
-            List<XfrmExpiry> received = events.receive(Duration.ofSeconds(1));
-            if (!received.isEmpty()) {
-                assertThat(received).hasSize(1);
-                return received.get(0);
-            }
-        }
-        throw new AssertionError("no expiry within 20 s");
-    }
-
     private static long carried(Host host, Spi spi) throws IOException {
-        return host.ipsec.associations().stream()
+        return host.ipsec.allAssociations().stream()
                 .filter(installed -> installed.association().spi().equals(spi))
                 .mapToLong(InstalledAssociation::packets)
                 .sum();

@@ -96,7 +96,7 @@ class AgentTablesIT {
             case IPSEC, OFFLOAD -> Setup.PASSWORD;
             case POLICY -> Setup.KUBERNETES;
             case JOINED, STANDBY, GUEST_MTU, GATEWAY, ROUTED -> Setup.GUESTS;
-            case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
+            case DIRECT_ON_BRIDGE -> Setup.NONE;
             case SPLIT_HORIZON -> Setup.RELAY;
             case WIREGUARD -> Setup.WIREGUARD;
         };

@@ -89,8 +89,7 @@ class JoinIT {
         second.shell("rm /root/invitation; " + BOOTSTRAP + "--flags --log-level=debug");
         assertThat(second.shell("cat /etc/fastdp/fastdp.env"))
                 .contains(
-                        "10.200.0.0/16 --min-protocol-version=2 --ebpf --isolate-subnets --restrict-api --log-level=debug",
-                        "ESP_OFFLOAD=1");
+                        "10.200.0.0/16 --min-protocol-version=2 --esp-offload --ebpf --isolate-subnets --restrict-api --log-level=debug");
     }
 
     private void keepTheSecret() {

@@ -17,7 +17,6 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests sleeve's sockets across a router with a smaller MTU, and with VLAN tags. */
-@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 class SleeveSocketsIT {
     private static final int PORT = 6783;
     private static final int BUFFER = 1 << 20;
@@ -63,7 +61,7 @@ class SleeveSocketsIT {
     void pathMtuIsLearntFromARouter() throws IOException {
         try (UdpSocket near = udp(lab.node(1).namespace());
                 UdpSocket far = udp(Path.of("/run/netns", FAR))) {
-            int address = InetSocketName.toInt((Inet4Address) InetAddress.getByName(FAR_ADDRESS));
+            InetAddress address = InetAddress.getByName(FAR_ADDRESS);
             assertThat(near.pathMtu(address)).isEqualTo(1500);
 
             assertThat(send(near, address, 1472, Fragmentation.FORBIDDEN)).isZero();
@@ -83,7 +81,7 @@ class SleeveSocketsIT {
         }
     }
 
-    private static int pathMtu(UdpSocket socket, int address) {
+    private static int pathMtu(UdpSocket socket, InetAddress address) {
         try {
             return socket.pathMtu(address);
         } catch (IOException e) {
@@ -92,9 +90,10 @@ class SleeveSocketsIT {
     }
 
     /** The error number, 0 if none. */
-    private int send(UdpSocket socket, int address, int length, Fragmentation fragmentation) throws IOException {
+    private int send(UdpSocket socket, InetAddress address, int length, Fragmentation fragmentation)
+            throws IOException {
         DatagramQueue queue = new DatagramQueue(1);
-        queue.add(memory, 0, length, address, PORT);
+        queue.add(memory, 0, length, InetSocketName.high(address), InetSocketName.low(address), PORT);
         socket.send(queue, fragmentation);
         return queue.error(0);
     }

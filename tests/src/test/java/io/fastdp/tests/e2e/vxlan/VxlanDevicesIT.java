@@ -149,7 +149,7 @@ class VxlanDevicesIT {
         awaitEstablished(2, "fastdp", 1);
     }
 
-    /** The release 88542840 leaves devices without the filter, and the kernel drops frames while it adds the qdisc. */
+    /** The kernel drops a device's frames while it adds the filter's qdisc. */
     @Thorough
     @Test
     void adoptedDeviceGetsItsHeartbeatFilterOnlyWhenItIsIdle() {

@@ -21,7 +21,6 @@ import java.util.SplittableRandom;
  * A host on the underlay that floods a node with forged UDP packets: random bytes, and captured packets that are
  * replayed, truncated or have bits flipped.
  */
-@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 public final class ForgedUdpSender implements AutoCloseable {
     private static final int POOL = 1024;
     private static final int SLOT = 1500;
@@ -83,7 +82,7 @@ public final class ForgedUdpSender implements AutoCloseable {
                 for (int first = 0; first < POOL; first += BATCH) {
                     queue.clear();
                     for (int slot = first; slot < first + BATCH; slot++) {
-                        queue.add(pool, slot * SLOT, lengths[slot], address, port);
+                        queue.add(pool, slot * SLOT, lengths[slot], 0, InetSocketName.low(address), port);
                     }
                     socket.send(queue, Fragmentation.ALLOWED);
                     sent += BATCH;

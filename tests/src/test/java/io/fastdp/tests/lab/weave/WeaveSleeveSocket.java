@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
 /** The UDP socket of a simulated Weave Net sleeve overlay. */
-@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 final class WeaveSleeveSocket implements AutoCloseable {
     private static final int PORT = 6783;
     private static final int RECEIVE_BYTES = 1 << 20;
@@ -47,7 +46,7 @@ final class WeaveSleeveSocket implements AutoCloseable {
                 for (int i = 0; i < batch.count(); i++) {
                     ByteBuffer packet = ByteBuffer.allocateDirect(batch.length(i));
                     packet.put(0, batch.memory().bytes(), batch.offset(i), batch.length(i));
-                    receiver.receive(packet, new UdpAddress(batch.address(i), batch.port(i)));
+                    receiver.receive(packet, new UdpAddress(batch.high(i), batch.low(i), batch.port(i)));
                 }
             }
         } catch (NetlinkClosedException e) {
@@ -60,11 +59,11 @@ final class WeaveSleeveSocket implements AutoCloseable {
     /** Sends a packet; the path's MTU if it is too long for that. */
     OptionalInt send(NativeMemory packet, int length, boolean dontFragment, UdpAddress to) throws IOException {
         queue.clear();
-        queue.add(packet, 0, length, to.ip(), to.port());
+        queue.add(packet, 0, length, to.high(), to.low(), to.port());
         socket.send(queue, dontFragment ? UdpSocket.Fragmentation.FORBIDDEN : UdpSocket.Fragmentation.ALLOWED);
         return switch (queue.error(0)) {
             case 0 -> OptionalInt.empty();
-            case EMSGSIZE -> OptionalInt.of(socket.pathMtu(to.ip()));
+            case EMSGSIZE -> OptionalInt.of(socket.pathMtu(to.host()));
             default -> throw new IOException("error " + queue.error(0) + " on sending to " + to);
         };
     }
