@@ -45,6 +45,10 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>fastdp-controller</artifactId>
       <type>test-jar</type>

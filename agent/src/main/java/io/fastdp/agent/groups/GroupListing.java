@@ -1,6 +1,6 @@
 package io.fastdp.agent.groups;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +18,9 @@ import java.util.function.UnaryOperator;
 public record GroupListing(
         Optional<String> group,
         Optional<String> error,
-        @JsonMember(required = true) List<Entry> groups,
+        @JsonProperty(required = true) List<Entry> groups,
         boolean complete,
-        @JsonMember("FloodedNodes") List<FloodedNode> flooded)
+        @JsonProperty("FloodedNodes") List<FloodedNode> flooded)
         implements Capitalized {
 
     /**
@@ -49,11 +49,11 @@ public record GroupListing(
      */
     public record Subscriber(
             String name,
-            @JsonMember("Pod") boolean isPod,
-            @JsonMember("MAC") String mac,
+            @JsonProperty("Pod") boolean isPod,
+            @JsonProperty("MAC") String mac,
             List<String> addresses,
-            @JsonMember("ID") String identifier,
-            @JsonMember("Interface") String port)
+            @JsonProperty("ID") String identifier,
+            @JsonProperty("Interface") String port)
             implements Capitalized {
         /** Returns a copy with another name. */
         public Subscriber named(String other) {
@@ -72,7 +72,7 @@ public record GroupListing(
     public record FloodedNode(
             String name,
             String nickName,
-            @JsonMember("Local") boolean isLocal,
+            @JsonProperty("Local") boolean isLocal,
             String reason) implements Capitalized {}
 
     /** Returns a copy in which each subscriber on this node is replaced. */

@@ -10,7 +10,6 @@ import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.text.StatusText;
 import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
 import io.fastdp.diagnostics.report.AgentReport;
@@ -189,7 +188,7 @@ final class ApiRouter {
         }
         try {
             Template template = Template.parse(formats.get(0));
-            return ApiResponse.ok(template.print(JsonObject.of(ReportBuilder.of(status))));
+            return ApiResponse.ok(template.print(ReportBuilder.of(status)));
         } catch (TemplateException e) {
             return ApiResponse.error(e.isSyntax() ? 400 : 500, String.valueOf(e.getMessage()));
         }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fastdp.agent.http.template.Template;
 import io.fastdp.agent.http.template.TemplateException;
 import io.fastdp.agent.status.CapturedReport;
-import io.fastdp.base.json.JsonObject;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReportTemplateTest {
     private static final int FUZZ = Integer.getInteger("fastdp.fuzz.iterations", 5_000);
 
-    private final JsonObject report = JsonObject.of(CapturedReport.report(1));
+    private final Object report = CapturedReport.report(1);
 
     @ParameterizedTest
     @CsvSource(

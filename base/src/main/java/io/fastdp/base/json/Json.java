@@ -1,40 +1,95 @@
 package io.fastdp.base.json;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.deser.std.UntypedObjectDeserializer;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Parses JSON into maps, lists, strings, booleans, numbers and {@link #NULL}, which are written back without loss.
- *
- * <p>{@link JsonField} gives typed access to the result, and reads it into a {@link JsonRecord}.
- */
+/** The process's only mapper. It parses JSON into maps, lists, strings, booleans, numbers and {@link #NULL}. */
 public final class Json {
-    /** JSON's {@code null} in parsed and written values. */
-    public static final Object NULL = Null.NULL;
+    /** JSON's {@code null}, so that parsed values contain no Java {@code null}. */
+    public static final Object NULL = NullNode.getInstance();
 
-    static final JsonFactory FACTORY = new JsonFactory();
+    /** Jackson reads and writes recursively, and the agent's threads have stacks of 256 kB. */
+    public static final StreamReadConstraints LIMITS =
+            StreamReadConstraints.builder().maxNestingDepth(100).build();
 
-    private static final int MAX_STRICT_DEPTH = 100;
+    static final ObjectMapper MAPPER = JsonMapper.builder(
+                    JsonFactory.builder().streamReadConstraints(LIMITS).build())
+            .addModules(new Jdk8Module(), new TextValues())
+            .addModule(new SimpleModule()
+                    .addSerializer(new JsonWriter.Lists())
+                    .addDeserializer(Object.class, new Untyped())
+                    .setDeserializerModifier(new CheckedDeserializer.Installer()))
+            .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+            .annotationIntrospector(new Records())
+            .visibility(PropertyAccessor.ALL, Visibility.NONE)
+            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+            .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
+            .withConfigOverride(
+                    JsonField.class,
+                    field -> field.setIncludeAsProperty(JsonInclude.Value.construct(Include.NON_EMPTY, null)))
+            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS, SerializationFeature.WRAP_EXCEPTIONS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .withCoercionConfig(
+                    LogicalType.Textual,
+                    text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                            .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                            .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+            .build();
 
     private Json() {}
 
     /** Parses an object. */
     public static Map<String, Object> read(byte[] text) throws IOException {
-        return read(text, JsonFieldFilter.ALL);
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("not a JSON object");
+            }
+            return JsonField.root(MAPPER.readValue(parser, Object.class)).members();
+        }
     }
 
     /** Parses an object and keeps only the wanted fields, to save memory. */
     public static Map<String, Object> read(byte[] text, JsonFieldFilter wanted) throws IOException {
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = MAPPER.createParser(text)) {
             JsonTreeBuilder built = new JsonTreeBuilder(wanted);
             do {
                 if (parser.nextToken() == null) {
@@ -48,9 +103,9 @@ public final class Json {
     /** Parses a sequence of values of any type. */
     public static List<Object> readAll(String text) throws IOException {
         List<Object> documents = new ArrayList<>();
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = MAPPER.createParser(text)) {
             while (parser.nextToken() != null) {
-                documents.add(JsonTreeBuilder.readValue(parser));
+                documents.add(MAPPER.readValue(parser, Object.class));
             }
         } catch (JsonProcessingException e) {
             throw new JsonSyntaxException(e);
@@ -58,16 +113,13 @@ public final class Json {
         return documents;
     }
 
-    /**
-     * Parses one value of any type that a user wrote. Blank text is {@link #NULL}.
-     *
-     * @throws JsonSyntaxException also for duplicate keys, trailing text, and nesting deeper than 100 levels
-     */
+    /** Parses one value that a user wrote, and rejects duplicate keys and trailing text. Blank text is {@link #NULL}. */
     public static Object readStrict(String text) throws IOException {
-        try (JsonParser parser = Strict.FACTORY.createParser(text)) {
-            Object value = parser.nextToken() == null ? NULL : JsonTreeBuilder.readValue(parser);
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            parser.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION.mappedFeature());
+            Object value = parser.nextToken() == null ? NULL : MAPPER.readValue(parser, Object.class);
             if (parser.nextToken() != null) {
-                throw new JsonParseException(parser, "Trailing token '" + parser.getText() + "' found after value");
+                throw new IOException("Trailing token '" + parser.getText() + "' found after value");
             }
             return value;
         } catch (JsonProcessingException e) {
@@ -75,58 +127,65 @@ public final class Json {
         }
     }
 
-    /** Created on first use, which is not at the agent's start. */
-    private static final class Strict {
-        static final JsonFactory FACTORY = JsonFactory.builder()
-                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(MAX_STRICT_DEPTH)
-                        .build())
-                .build();
-    }
-
     /** Returns a finite number as a value of a tree. A whole number is written without a fraction. */
     public static Object decimal(double value) {
-        return new Numeral(BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());
+        return value == (int) value
+                ? (Object) (int) value
+                : new BigDecimal(BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());
     }
 
-    /** The parser only creates maps with string keys. */
-    @SuppressWarnings("unchecked")
-    static Map<String, Object> cast(Map<?, ?> map) {
-        return (Map<String, Object>) map;
-    }
-
-    /** Serializes a value as compact UTF-8; see {@link JsonWriter}. */
+    /** Serializes a value as compact UTF-8. */
     public static byte[] write(Object value) {
-        return JsonWriter.utf8(value);
-    }
-
-    /** Converts the parser's current token, which must be a scalar. */
-    static Object scalar(JsonParser parser) throws IOException {
-        return switch (parser.currentToken()) {
-            case VALUE_STRING -> parser.getText();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            case VALUE_NULL -> Null.NULL;
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Numeral(parser.getText());
-            default -> throw new IOException("unexpected " + parser.currentToken());
-        };
-    }
-
-    /** A number in its original spelling, so that it is written back unchanged. */
-    record Numeral(String text) {
-        @Override
-        public String toString() {
-            return text;
+        try {
+            return MAPPER.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private enum Null {
-        NULL;
+    @SuppressWarnings("serial")
+    private static final class Records extends JacksonAnnotationIntrospector {
+        @Override
+        public @Nullable Object findNamingStrategy(AnnotatedClass type) {
+            return type.getType().isTypeOrSubTypeOf(JsonRecord.Capitalized.class)
+                    ? PropertyNamingStrategies.UPPER_CAMEL_CASE
+                    : null;
+        }
 
         @Override
-        public String toString() {
-            return "null";
+        public String @Nullable [] findSerializationPropertyOrder(AnnotatedClass type) {
+            RecordComponent[] components = type.getRawType().getRecordComponents();
+            return components == null
+                    ? null
+                    : Stream.of(components).map(RecordComponent::getName).toArray(String[]::new);
+        }
+
+        @Override
+        public JsonInclude.Value findPropertyInclusion(Annotated member) {
+            JsonMember former = member.getAnnotation(JsonMember.class);
+            JsonInclude.Value given = super.findPropertyInclusion(member);
+            return former != null && former.omitEmpty() ? given.withValueInclusion(Include.NON_EMPTY) : given;
+        }
+    }
+
+    @SuppressWarnings("serial")
+    private static final class Untyped extends UntypedObjectDeserializer {
+        Untyped() {
+            super((JavaType) null, null);
+        }
+
+        /** Keeps the checks of typed collections away from untyped ones. */
+        @Override
+        public void resolve(DeserializationContext context) {}
+
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            return parser.hasToken(JsonToken.VALUE_NULL) ? NULL : super.deserialize(parser, context);
+        }
+
+        @Override
+        public Object getNullValue(DeserializationContext context) {
+            return NULL;
         }
     }
 }

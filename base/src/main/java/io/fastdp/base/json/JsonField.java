@@ -1,11 +1,20 @@
 package io.fastdp.base.json;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
+import com.google.common.primitives.Primitives;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +40,26 @@ public final class JsonField {
     /** Longer values are truncated in error messages. */
     private static final int MAX_SHOWN = 60;
 
+    private static final Map<Class<?>, String> EXPECTED = Map.of(
+            Boolean.class,
+            "true or false",
+            Integer.class,
+            "an integer",
+            Long.class,
+            "an integer",
+            Double.class,
+            "a number",
+            Collection.class,
+            "a list",
+            Map.class,
+            "an object",
+            JsonRecord.class,
+            "an object",
+            InetAddress.class,
+            "an IP address",
+            Instant.class,
+            "a time");
+
     private final @Nullable JsonField parent;
     private final String name;
     private final int index;
@@ -44,6 +73,7 @@ public final class JsonField {
     }
 
     /** Wraps a value that {@link Json} has parsed. */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static JsonField root(Object value) {
         return new JsonField(null, "", -1, value);
     }
@@ -60,20 +90,20 @@ public final class JsonField {
     public static JsonField parse(byte[] json, Map<String, Consumer<JsonField>> streamed) throws IOException {
         Map<String, Object> members = new LinkedHashMap<>();
         JsonField root = root(members);
-        try (JsonParser parser = Json.FACTORY.createParser(json)) {
+        try (JsonParser parser = Json.MAPPER.createParser(json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
             }
             for (String member = parser.nextFieldName(); member != null; member = parser.nextFieldName()) {
                 Consumer<JsonField> consumer = streamed.get(member);
                 if (parser.nextToken() != JsonToken.START_ARRAY || consumer == null) {
-                    members.put(member, JsonTreeBuilder.readValue(parser));
+                    members.put(member, Json.MAPPER.readValue(parser, Object.class));
                     continue;
                 }
                 members.put(member, List.of());
                 JsonField list = root.get(member);
                 for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
-                    consumer.accept(new JsonField(list, "", i, JsonTreeBuilder.readValue(parser)));
+                    consumer.accept(new JsonField(list, "", i, Json.MAPPER.readValue(parser, Object.class)));
                 }
             }
         }
@@ -113,7 +143,7 @@ public final class JsonField {
 
     /** Reads a {@link JsonRecord}, or a type that its components may have. */
     public <T> T as(Class<T> type) {
-        return type.cast(JsonBinder.STRICT.readRequired(this, type));
+        return bind(type, false);
     }
 
     /**
@@ -121,7 +151,45 @@ public final class JsonField {
      * collection is skipped. It still throws for a required type that has no empty value, such as an enum or an address.
      */
     public <T> T asLenient(Class<T> type) {
-        return type.cast(JsonBinder.LENIENT.readRequired(this, type));
+        return bind(type, true);
+    }
+
+    private <T> T bind(Class<T> type, boolean isLenient) {
+        try (TokenBuffer tokens = new TokenBuffer(Json.MAPPER, false)) {
+            Json.MAPPER.writeValue(tokens, value());
+            return Json.MAPPER
+                    .readerFor(type)
+                    .withAttribute(JsonLenient.class, isLenient)
+                    .readValue(tokens.asParser());
+        } catch (JsonMappingException e) {
+            JsonField field = this;
+            for (JsonMappingException.Reference step : e.getPath()) {
+                field = step.getFieldName() == null
+                        ? field.list().get(step.getIndex())
+                        : field.get(step.getFieldName());
+            }
+            throw e instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
+                    ? field.wrong(describe(Primitives.wrap(mismatch.getTargetType())))
+                    : field.invalid("is invalid: " + (e.getCause() == null ? e : e.getCause()).getMessage());
+        } catch (IOException e) {
+            throw invalid("is invalid: " + e.getMessage());
+        }
+    }
+
+    private static String describe(Class<?> type) {
+        if (type.isEnum()) {
+            return "one of " + List.of(type.getEnumConstants());
+        }
+        return EXPECTED.entrySet().stream()
+                .filter(each -> each.getKey().isAssignableFrom(type))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse("text");
+    }
+
+    @JsonValue
+    private Optional<Object> json() {
+        return Optional.ofNullable(value);
     }
 
     /** Reads the objects of a list as {@link #asLenient} does. Anything but a list has none. */
@@ -188,7 +256,7 @@ public final class JsonField {
     }
 
     private String digits() {
-        return value instanceof Json.Numeral || value instanceof Number ? value.toString() : "";
+        return value instanceof Number ? value.toString() : "";
     }
 
     /** Returns the elements of a required list. */
@@ -230,9 +298,10 @@ public final class JsonField {
     }
 
     /** Returns the untyped members of a required object. */
+    @SuppressWarnings("unchecked") // the keys of JSON are strings
     public Map<String, Object> members() {
         if (value instanceof Map<?, ?> object) {
-            return Json.cast(object);
+            return (Map<String, Object>) object;
         }
         throw wrong("an object");
     }

@@ -1,6 +1,6 @@
 package io.fastdp.base.json;
 
-import java.util.HashMap;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +10,14 @@ import java.util.Optional;
  * Builds a JSON object whose members are written in insertion order. Values are anything that {@link JsonWriter}
  * accepts. Not thread-safe.
  */
-public final class JsonObject {
+public final class JsonObject implements JsonRecord {
     private final Map<String, Object> members = new LinkedHashMap<>();
-    private final Map<String, Object> omitted = new HashMap<>();
 
     /** Returns the members of a record, to which more can be added. */
     public static JsonObject of(JsonRecord record) {
-        return RecordLayout.addMembers(record, new JsonObject());
+        JsonObject object = new JsonObject();
+        object.members.putAll(JsonField.root(JsonWriter.outline(record, false)).members());
+        return object;
     }
 
     public JsonObject with(String name, Object value) {
@@ -33,15 +34,12 @@ public final class JsonObject {
         return list.isEmpty() ? withNull(name) : with(name, list);
     }
 
-    void withOmitted(String name, Object value) {
-        omitted.put(name, value);
-    }
-
     public Optional<Object> value(String name) {
-        return Optional.ofNullable(members.getOrDefault(name, omitted.get(name)));
+        return Optional.ofNullable(members.get(name));
     }
 
     /** Returns the members that are written, in order. */
+    @JsonValue
     public Map<String, Object> entries() {
         return members;
     }

@@ -39,19 +39,6 @@ public final class JsonTreeBuilder {
         this.wanted = wanted;
     }
 
-    /** Reads the whole value that starts at a blocking parser's current token. */
-    static Object readValue(JsonParser parser) throws IOException {
-        List<Object> holder = new ArrayList<>(1);
-        JsonTreeBuilder builder = new JsonTreeBuilder(JsonFieldFilter.ALL);
-        builder.open.push(new Level(holder, JsonFieldFilter.ALL));
-        builder.add(parser);
-        while (builder.open.size() > 1) {
-            parser.nextToken(); // throws at the end of the input, because a container is open
-            builder.add(parser);
-        }
-        return holder.get(0);
-    }
-
     /**
      * Consumes the parser's current token.
      *
@@ -93,7 +80,10 @@ public final class JsonTreeBuilder {
         Object value = switch (token) {
             case START_OBJECT -> new LinkedHashMap<String, Object>(INITIAL_CAPACITY);
             case START_ARRAY -> new ArrayList<>(1);
-            default -> Json.scalar(parser);
+            case VALUE_STRING -> parser.getText();
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValueExact();
+            default -> Json.NULL;
         };
         put(level.container(), value);
         if (token.isStructStart()) {

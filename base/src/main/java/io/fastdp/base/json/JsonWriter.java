@@ -1,47 +1,46 @@
 package io.fastdp.base.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.io.SerializedString;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.ser.std.StdSerializer;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.google.common.base.Joiner;
-import com.google.common.net.InetAddresses;
-import java.io.ByteArrayOutputStream;
+import com.google.common.collect.AbstractIterator;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Deque;
+import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.Map;
-import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes {@link JsonRecord}s and their components, {@link JsonObject}s and {@link Json#NULL}. Any other value is
- * written as a string. Lists are iterated once and not copied, so a lazy view of a large table costs no memory.
- *
- * <p>The {@code go...} methods match Go's {@code encoding/json} byte for byte, because scripts written for Weave Net
- * compare its responses as text.
+ * Serializes values as text. The {@code go...} methods match Go's {@code encoding/json} byte for byte, because scripts
+ * written for Weave Net compare its responses as text.
  */
 public final class JsonWriter {
-    private final JsonGenerator generator;
+    private static final int CHUNK_LENGTH = 16 << 10;
 
-    /** The remaining members of each open object or array, innermost first. */
-    private final Deque<Iterator<?>> open = new ArrayDeque<>();
-
-    private JsonWriter(JsonGenerator generator, Object root) throws IOException {
-        this.generator = generator;
-        begin(root);
-    }
+    private JsonWriter() {}
 
     /** Returns JSON without whitespace. */
     public static String compact(Object value) {
-        return new String(utf8(value), StandardCharsets.UTF_8);
+        return new String(Json.write(value), StandardCharsets.UTF_8);
     }
 
     /** Returns JSON without whitespace, as Go's {@code json.Marshal} does. */
     public static String goCompact(Object value) {
-        return Joiner.on("").join(new GoJsonChunks(value, false));
+        return Joiner.on("").join(new GoChunks(value, false));
     }
 
     /** Returns JSON indented by four spaces, as Go's {@code json.MarshalIndent} does. */
@@ -49,78 +48,159 @@ public final class JsonWriter {
         return Joiner.on("").join(goIndentedChunks(value));
     }
 
-    /** Returns {@link #goIndented} in small chunks. Each chunk reads its part of the value only when requested. */
+    /** Returns {@link #goIndented} in chunks, each of which reads its elements of the outermost lists only on request. */
     public static Iterator<String> goIndentedChunks(Object value) {
-        return new GoJsonChunks(value, true);
+        return new GoChunks(value, true);
     }
 
-    static byte[] utf8(Object value) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator generator = Json.FACTORY.createGenerator(bytes)) {
-            JsonWriter writer = new JsonWriter(generator, value);
-            while (!writer.open.isEmpty()) {
-                writer.step();
-            }
+    /**
+     * Converts a value to the maps and scalars that its JSON has. Lists stay as they are, and are not iterated.
+     *
+     * @param withOmitted whether to include the lists that are omitted because they are empty
+     */
+    public static Object outline(Object value, boolean withOmitted) {
+        try {
+            return Json.MAPPER.readValue(outlineTokens(value, withOmitted), Object.class);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return bytes.toByteArray();
     }
 
-    /** Writes the next member of the innermost container, or closes that container. */
-    private void step() throws IOException {
-        Iterator<?> members = open.getFirst();
-        boolean inObject = generator.getOutputContext().inObject();
-        if (members.hasNext()) {
-            Object member = members.next();
-            if (inObject && member instanceof Map.Entry<?, ?> entry) {
-                generator.writeFieldName(convert(entry.getKey()).toString());
-                member = entry.getValue();
+    private static JsonParser outlineTokens(Object value, boolean withOmitted) throws IOException {
+        TokenBuffer tokens = new TokenBuffer(Json.MAPPER, false);
+        Json.MAPPER.writer().withAttribute(Lists.class, withOmitted).writeValue(tokens, value);
+        return tokens.asParser();
+    }
+
+    /** Writes collections. In an outline, whose attribute is {@code withOmitted}, it embeds them instead. */
+    @SuppressWarnings("serial")
+    static class Lists extends StdSerializer<Collection<?>> {
+        Lists() {
+            super(Collection.class, false);
+        }
+
+        @Override
+        public boolean isEmpty(SerializerProvider provider, Collection<?> list) {
+            return list.isEmpty() && !Boolean.TRUE.equals(provider.getAttribute(Lists.class));
+        }
+
+        @Override
+        public void serialize(Collection<?> list, JsonGenerator out, SerializerProvider provider) throws IOException {
+            if (provider.getAttribute(Lists.class) != null) {
+                out.writeEmbeddedObject(list);
+                return;
             }
-            begin(member);
-        } else if (inObject) {
-            open.pop();
-            generator.writeEndObject();
-        } else {
-            open.pop();
-            generator.writeEndArray();
+            out.writeStartArray();
+            for (Object element : list) {
+                provider.defaultSerializeValue(element, out);
+            }
+            out.writeEndArray();
         }
     }
 
-    /** Writes a scalar, or opens a container. */
-    private void begin(@Nullable Object value) throws IOException {
-        if (value instanceof JsonObject object) {
-            begin(object.entries());
-        } else if (value instanceof Map<?, ?> map) {
-            generator.writeStartObject();
-            open.push(map.entrySet().iterator());
-        } else if (value instanceof Collection<?> list) {
-            generator.writeStartArray();
-            open.push(list.iterator());
-        } else if (value instanceof Boolean flag) {
-            generator.writeBoolean(flag);
-        } else if (value instanceof Number || value instanceof Json.Numeral) {
-            generator.writeNumber(value.toString());
-        } else if (value == null || Json.NULL.equals(value)) {
-            generator.writeNull();
-        } else if (value instanceof String text) {
-            generator.writeString(text);
-        } else {
-            begin(convert(value));
+    /** A serializer for {@code @JsonSerialize} that writes an empty list as {@code null}, as Go writes a nil slice. */
+    @SuppressWarnings("serial")
+    public static final class NullIfEmpty extends Lists {
+        @Override
+        public void serialize(Collection<?> list, JsonGenerator out, SerializerProvider provider) throws IOException {
+            if (list.isEmpty()) {
+                out.writeNull();
+            } else {
+                super.serialize(list, out, provider);
+            }
         }
     }
 
-    /** Returns what to write for a value that is not one of JSON's own types. */
-    public static Object convert(Object value) {
-        if (value instanceof JsonRecord.Custom custom) {
-            return custom.toJson();
-        } else if (value instanceof JsonRecord record) {
-            return JsonObject.of(record);
-        } else if (value instanceof JsonField field) {
-            return field.value();
-        } else if (value instanceof Optional<?> optional) {
-            return optional.isPresent() ? optional.get() : Json.NULL;
+    /** Copies an outline's tokens, and fills in its lists one element at a time. Not thread-safe. */
+    private static final class GoChunks extends AbstractIterator<String> {
+        private final StringWriter text = new StringWriter();
+        private final SerializerProvider provider = Json.MAPPER.getSerializerProviderInstance();
+        private final GoEscapes escapes = new GoEscapes();
+        private final JsonParser outline;
+        private final JsonGenerator out;
+        private @Nullable Iterator<?> elements;
+
+        GoChunks(Object value, boolean isIndented) {
+            try {
+                outline = outlineTokens(value, false);
+                out = Json.MAPPER.createGenerator(text).setCharacterEscapes(escapes);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            if (isIndented) {
+                DefaultIndenter indenter = new DefaultIndenter("    ", "\n");
+                out.setPrettyPrinter(new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                                .withObjectEmptySeparator("")
+                                .withArrayEmptySeparator(""))
+                        .withObjectIndenter(indenter)
+                        .withArrayIndenter(indenter));
+            }
         }
-        return value instanceof InetAddress address ? InetAddresses.toAddrString(address) : value.toString();
+
+        @Override
+        protected @Nullable String computeNext() {
+            text.getBuffer().setLength(0);
+            try {
+                boolean hasMore = true;
+                while (hasMore && text.getBuffer().length() + out.getOutputBuffered() < CHUNK_LENGTH) {
+                    hasMore = step();
+                }
+                out.flush();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return text.getBuffer().isEmpty() ? endOfData() : escapes.replaceSurrogates(text.toString());
+        }
+
+        private boolean step() throws IOException {
+            if (elements != null && elements.hasNext()) {
+                provider.defaultSerializeValue(elements.next(), out);
+            } else if (elements != null) {
+                out.writeEndArray();
+                elements = null;
+            } else {
+                JsonToken token = outline.nextToken();
+                if (token == null) {
+                    return false;
+                } else if (token == JsonToken.VALUE_EMBEDDED_OBJECT) {
+                    out.writeStartArray();
+                    elements = ((Collection<?>) outline.getEmbeddedObject()).iterator();
+                } else {
+                    out.copyCurrentEventExact(outline);
+                }
+            }
+            return true;
+        }
+    }
+
+    /**
+     * Go escapes the characters that are special in HTML, and JavaScript's line separators. It has no short escape for
+     * backspace and form feed. It replaces unpaired surrogates, which UTF-8 cannot encode.
+     */
+    @SuppressWarnings("serial")
+    private static final class GoEscapes extends CharacterEscapes {
+        private static final Pattern UNPAIRED = Pattern.compile("\\p{Cs}");
+        private boolean hasSurrogates;
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            int[] codes = standardAsciiEscapesForJSON();
+            for (int c = 0; c < codes.length; c++) {
+                codes[c] = codes[c] == ESCAPE_STANDARD || "<>&\b\f".indexOf(c) >= 0 ? ESCAPE_CUSTOM : codes[c];
+            }
+            return codes;
+        }
+
+        @Override
+        public @Nullable SerializableString getEscapeSequence(int c) {
+            hasSurrogates |= Character.isSurrogate((char) c);
+            boolean isEscaped = c < 0x80 || c == 0x2028 || c == 0x2029;
+            return isEscaped ? new SerializedString("\\u" + HexFormat.of().toHexDigits((char) c)) : null;
+        }
+
+        String replaceSurrogates(String json) {
+            return hasSurrogates ? UNPAIRED.matcher(json).replaceAll("\\\\ufffd") : json;
+        }
     }
 }

@@ -1,8 +1,4 @@
-/**
- * All JSON reading and writing, on Jackson's streaming API, which starts faster than databind. {@code Json} parses into
- * maps and lists, {@code JsonField} reads those strictly, and {@code JsonWriter} serializes them. Both also
- * accept a {@code JsonRecord}.
- */
+/** JSON on one shared mapper of jackson-databind, with strict reading, errors that name the field, and Go's format. */
 @NullMarked
 package io.fastdp.base.json;
 

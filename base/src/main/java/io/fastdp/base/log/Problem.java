@@ -1,6 +1,8 @@
 package io.fastdp.base.log;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.fastdp.base.json.JsonCode;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import java.util.List;
 import java.util.Optional;
@@ -14,10 +16,10 @@ import java.util.Optional;
  * @param subject distinguishes simultaneous problems that have the same code and no peer; known only inside the agent
  */
 public record Problem(
-        @JsonMember(code = true, ifUnknown = "OTHER") ProblemCode code,
+        @JsonCode(ifUnknown = "OTHER") ProblemCode code,
         String text,
         Optional<String> peer,
-        @JsonMember(ignored = true) String subject)
+        @JsonIgnore @JsonLenient String subject)
         implements Capitalized {
 
     /** Identifies a problem for as long as it lasts, even if counts and times in its text change. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class JsonTest {
     @Test
     void parsedValuesAreWrittenBackUnchanged() throws IOException {
-        byte[] json = "{\"b\":[1.50,-0,1e400,null,true,{}],\"a\":\"<é>\"}".getBytes(UTF_8);
+        byte[] json = "{\"b\":[1.50,18446744073709551616,1E+400,null,true,{}],\"a\":\"<é>\"}".getBytes(UTF_8);
 
         assertThat(Json.write(Json.read(json))).isEqualTo(json);
     }

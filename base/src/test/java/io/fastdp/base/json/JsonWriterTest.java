@@ -1,7 +1,9 @@
 package io.fastdp.base.json;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,12 +18,11 @@ class JsonWriterTest {
             .with("list", List.of(1.5, new JsonObject(), List.of()))
             .withListOrNull("nil", List.of());
 
-    private record Omitting(@JsonMember(omitEmpty = true) List<String> omitted) implements JsonRecord {}
+    private record Omitting(@JsonInclude(NON_EMPTY) List<String> omitted) implements JsonRecord {}
 
     @Test
     void membersAreWrittenInInsertionOrder() {
         assertThat(JsonWriter.compact(object)).isEqualTo("{\"z\":1,\"list\":[1.5,{},[]],\"nil\":null}");
-        assertThat(object.value("omitted")).contains(List.of());
     }
 
     @Test
@@ -52,6 +53,14 @@ class JsonWriterTest {
         assertThat(JsonWriter.goCompact(List.of("a\"", "a\\", "a\r", "a\t", "a<", "a>", "a&", "a\u2029", "a ~/")))
                 .isEqualTo(
                         "[\"a\\\"\",\"a\\\\\",\"a\\r\",\"a\\t\",\"a\\u003c\",\"a\\u003e\",\"a\\u0026\",\"a\\u2029\",\"a ~/\"]");
+    }
+
+    @Test
+    void objectsOfEverySizeAreWrittenWhole() {
+        JsonObject growing = new JsonObject();
+        for (int i = 0; i < 40; i++) {
+            assertThat(JsonWriter.goCompact(growing.with("n" + i, i))).isEqualTo(JsonWriter.compact(growing));
+        }
     }
 
     @Test

@@ -2,12 +2,12 @@ package io.fastdp.diagnostics.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.Comparators;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.PrivateFiles;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.process.ChildProcess;
 import io.fastdp.diagnostics.rpc.RpcHandler;
@@ -67,7 +67,7 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
     public record Response(
             Optional<String> id,
             Optional<Integer> size,
-            @JsonMember("piece") Optional<String> chunk) implements JsonRecord {}
+            @JsonProperty("piece") Optional<String> chunk) implements JsonRecord {}
 
     /** The longest time for which a request waits. An extended timeout needs several requests. */
     public static final Duration MAX_WAIT = Duration.ofSeconds(42);

@@ -1,8 +1,8 @@
 package io.fastdp.diagnostics.drops;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 public record DropFormatter(DropReport report, Function<InetAddress, String> names) {
     private record Output(List<Line> drops, boolean sawTraffic, List<String> notSeen) implements JsonRecord {}
 
-    private record Line(@JsonMember(inline = true) Drop drop, String what, String toDo) implements JsonRecord {}
+    private record Line(@JsonUnwrapped Drop drop, String what, String toDo) implements JsonRecord {}
 
     /** Returns a line for each cause, and then one for each blind spot. They are safe to print, whatever a rule's comment holds. */
     public List<String> lines() {

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.drops;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.Iterables;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.loss.Loss;
 import java.util.Comparator;
@@ -31,8 +31,7 @@ public record DropReport(List<Drop> drops, boolean sawTraffic, boolean complete,
      *
      * @param sampled whether only a sample of the packets was counted
      */
-    public record Drop(@JsonMember(inline = true) Loss loss, Optional<PacketFlow> example, boolean sampled)
-            implements JsonRecord {
+    public record Drop(@JsonUnwrapped Loss loss, Optional<PacketFlow> example, boolean sampled) implements JsonRecord {
         static Drop counted(Loss loss) {
             return new Drop(loss, Optional.empty(), false);
         }

@@ -1,6 +1,6 @@
 package io.fastdp.diagnostics.loss;
 
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.netlink.packet.ProbePacket;
@@ -16,7 +16,7 @@ import java.util.List;
  * @param nodeWide whether the packets may be those of any container on the node
  */
 public record Loss(
-        @JsonMember(code = true, ifUnknown = "OTHER") LossCause cause,
+        @JsonCode(ifUnknown = "OTHER") LossCause cause,
         String place,
         String detail,
         List<Integer> ports,

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.multicast;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.text.Abridged;
@@ -458,7 +458,7 @@ public final class GroupTraceFormatter {
     private record CopyEntry(String node, boolean sent, String overlay, List<String> behind, String what)
             implements JsonRecord {}
 
-    private record Subscriber(@JsonMember(inline = true) Row row, String node, String joinedOn) implements JsonRecord {}
+    private record Subscriber(@JsonUnwrapped Row row, String node, String joinedOn) implements JsonRecord {}
 
     private record UnknownNode(String node, String what) implements JsonRecord {}
 

@@ -1,8 +1,10 @@
 package io.fastdp.diagnostics.multicast;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.base.Enums;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.multicast.MulticastStatus;
@@ -28,10 +30,10 @@ import java.util.stream.Collectors;
  * @param announced what the other nodes have announced; empty without snooping
  */
 public record GroupView(
-        @JsonMember("allowed") boolean isAllowed,
-        @JsonMember("snooping") boolean isSnooping,
+        @JsonProperty("allowed") boolean isAllowed,
+        @JsonProperty("snooping") boolean isSnooping,
         Optional<String> kernelError,
-        @JsonMember(required = true) Set<String> withheld,
+        @JsonProperty(required = true) Set<String> withheld,
         Map<String, Announcement> announced)
         implements JsonRecord {
 
@@ -43,11 +45,12 @@ public record GroupView(
      * @param flood why it is sent all groups
      */
     public record Announcement(int subscribers, Optional<String> alias, Optional<FloodReason> flood)
-            implements JsonRecord.Custom {
+            implements JsonRecord {
         /** The reason is text here, because a newer agent may know more reasons. */
         private record Members(int subscribers, Optional<String> alias, Optional<String> flood) implements JsonRecord {}
 
-        static Announcement fromJson(JsonField field) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        private static Announcement of(JsonField field) {
             Members sent = field.as(Members.class);
             return new Announcement(
                     sent.subscribers,
@@ -56,8 +59,8 @@ public record GroupView(
                             name -> Enums.getIfPresent(FloodReason.class, name).or(FloodReason.NOT_ANNOUNCED)));
         }
 
-        @Override
-        public Object toJson() {
+        @JsonValue
+        Members members() {
             return new Members(subscribers, alias, flood.map(FloodReason::name));
         }
 

@@ -1,6 +1,6 @@
 package io.fastdp.diagnostics.multicast;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 record NodeMembers(
         boolean arrived,
-        @JsonMember(required = true) List<Member> members,
+        @JsonProperty(required = true) List<Member> members,
         int omitted,
         Optional<Integer> isolated,
         Optional<Boolean> blocksSender)

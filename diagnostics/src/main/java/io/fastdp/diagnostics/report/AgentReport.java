@@ -1,8 +1,15 @@
 package io.fastdp.diagnostics.report;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.google.common.collect.Lists;
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonCode;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
+import io.fastdp.base.json.JsonWriter.NullIfEmpty;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.bridge.HostResourceNames;
@@ -39,30 +46,30 @@ import java.util.TreeMap;
  * @param dataPath empty until the agent has chosen its data path, and if it predates codes
  */
 public record AgentReport(
-        @JsonMember(lenient = true) boolean ready,
+        @JsonLenient boolean ready,
         Optional<String> version,
-        @JsonMember(lenient = true) VersionCheck versionCheck,
+        @JsonLenient VersionCheck versionCheck,
         RouterReport router,
-        @JsonMember(code = true) Optional<NetworkRole> mode,
-        @JsonMember("IPAM") Optional<IpamReport> ipam,
-        @JsonMember("IPv6") Optional<Ipv6Range> ipv6,
-        @JsonMember(value = "FormerIPv6", omitEmpty = true) List<IpPrefix> formerIpv6,
+        @JsonCode Optional<NetworkRole> mode,
+        @JsonProperty("IPAM") Optional<IpamReport> ipam,
+        @JsonProperty("IPv6") Optional<Ipv6Range> ipv6,
+        @JsonProperty("FormerIPv6") @JsonInclude(NON_EMPTY) List<IpPrefix> formerIpv6,
         Optional<DirectRoutingReport> directRouting,
-        @JsonMember("EBPF") Optional<CacheReport> ebpf,
-        @JsonMember("ESPOffload") Optional<EspOffloadReport> espOffload,
-        @JsonMember("NATTraversal") Optional<NatReport> natTraversal,
+        @JsonProperty("EBPF") Optional<CacheReport> ebpf,
+        @JsonProperty("ESPOffload") Optional<EspOffloadReport> espOffload,
+        @JsonProperty("NATTraversal") Optional<NatReport> natTraversal,
         Optional<FixedRangeReport> fixedRange,
         Optional<GuestReport> guests,
         Optional<FlowHistoryReport> flowHistory,
         Optional<MulticastReport> multicast,
         Optional<String> sourceGuard,
         Optional<IsolationReport> isolation,
-        @JsonMember("RestrictedAPI") Optional<Boolean> restrictedApi,
-        @JsonMember("DNS") Optional<Dns> dns,
+        @JsonProperty("RestrictedAPI") Optional<Boolean> restrictedApi,
+        @JsonProperty("DNS") Optional<Dns> dns,
         Optional<HostResourceNames> host,
         Optional<List<Problem>> problems,
         Optional<DataPathReport> dataPath,
-        @JsonMember("IPAMStatus") Optional<IpamReport.Status> ipamStatus)
+        @JsonProperty("IPAMStatus") Optional<IpamReport.Status> ipamStatus)
         implements Capitalized {
 
     /** Go's zero time, which Weave Net prints for "never". */
@@ -76,11 +83,13 @@ public record AgentReport(
 
     /** The DNS server. Its address is blank until it listens. */
     public record Dns(
-            @JsonMember(lenient = true) String domain,
-            @JsonMember(nullIfEmpty = true) List<String> upstream,
+            @JsonLenient String domain,
+            @JsonSerialize(using = NullIfEmpty.class) List<String> upstream,
             String address,
-            @JsonMember(value = "TTL", lenient = true) int ttl,
-            @JsonMember(nullIfEmpty = true, lenient = true) List<DnsEntry> entries)
+            @JsonProperty("TTL") @JsonLenient int ttl,
+
+            @JsonSerialize(using = NullIfEmpty.class) @JsonLenient
+            List<DnsEntry> entries)
             implements Capitalized {}
 
     /** A name that the peer {@code origin} has registered. */

@@ -1,9 +1,16 @@
 package io.fastdp.diagnostics.report;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Ints;
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonCode;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.controller.forwarding.path.FallbackReason;
@@ -32,14 +39,14 @@ import java.util.OptionalInt;
 public record ConnectionReport(
         String address,
         boolean outbound,
-        @JsonMember(code = true, ifUnknown = "CONNECTING") ConnectionState state,
+        @JsonCode(ifUnknown = "CONNECTING") ConnectionState state,
         String info,
-        @JsonMember(ignored = true) String summary,
-        @JsonMember(inline = true) Optional<Peer> peer,
-        @JsonMember(code = true) Optional<FallbackReason.Kind> fallback,
-        @JsonMember(code = true, ifUnknown = "OTHER") Optional<ConnectionFailure> failure,
-        @JsonMember(code = true) Optional<FailureCause> cause,
-        @JsonMember(value = "Attrs", nullIfEmpty = true) Optional<Attributes> attributes)
+        @JsonIgnore @JsonLenient String summary,
+        @JsonUnwrapped Optional<Peer> peer,
+        @JsonCode Optional<FallbackReason.Kind> fallback,
+        @JsonCode(ifUnknown = "OTHER") Optional<ConnectionFailure> failure,
+        @JsonCode Optional<FailureCause> cause,
+        @JsonProperty("Attrs") @JsonInclude(ALWAYS) Optional<Attributes> attributes)
         implements Capitalized {
 
     /** A peer's name and nickname. */

@@ -1,6 +1,6 @@
 package io.fastdp.diagnostics.report;
 
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.controller.device.SkipReason;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.Optional;
  *     openvswitch datapath, or if the reasons are not known yet
  */
 public record DataPathReport(
-        @JsonMember(code = true, ifUnknown = "UNKNOWN") Type type, List<SkipReason> skipped) implements Capitalized {
+        @JsonCode(ifUnknown = "UNKNOWN") Type type, List<SkipReason> skipped) implements Capitalized {
 
     /** What forwards the overlay traffic. */
     public enum Type {

@@ -1,6 +1,9 @@
 package io.fastdp.diagnostics.report;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.fastdp.base.json.JsonCode;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.direct.path.TunnelReason;
 import java.util.List;
@@ -16,11 +19,11 @@ import java.util.Optional;
  * @param paths one path for each connected peer and IP version of the containers
  */
 public record DirectRoutingReport(
-        @JsonMember(code = true) Optional<TunnelReason> unavailable,
+        @JsonCode Optional<TunnelReason> unavailable,
         Optional<String> error,
         Optional<String> probeAddress,
-        @JsonMember(inline = true, lenient = true) Counts counts,
-        @JsonMember(required = true) List<Path> paths)
+        @JsonUnwrapped @JsonLenient Counts counts,
+        @JsonProperty(required = true) List<Path> paths)
         implements Capitalized {
 
     /** The counts of {@link io.fastdp.direct.DirectRoutingStatus}. */
@@ -43,13 +46,13 @@ public record DirectRoutingReport(
      * @param link the name of the host's interface on the peer's segment, if there is one
      */
     public record Path(
-            @JsonMember("Name") String peer,
-            @JsonMember("IPVersion") int ipVersion,
+            @JsonProperty("Name") String peer,
+            @JsonProperty("IPVersion") int ipVersion,
             boolean direct,
-            @JsonMember(code = true) Optional<TunnelReason> reason,
-            @JsonMember("Interface") Optional<String> link,
-            @JsonMember(lenient = true) long packets,
-            @JsonMember(lenient = true) long bytes)
+            @JsonCode Optional<TunnelReason> reason,
+            @JsonProperty("Interface") Optional<String> link,
+            @JsonLenient long packets,
+            @JsonLenient long bytes)
             implements Capitalized {
 
         public boolean ipv6() {

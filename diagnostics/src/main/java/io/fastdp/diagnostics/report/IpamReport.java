@@ -1,8 +1,15 @@
 package io.fastdp.diagnostics.report;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
+import io.fastdp.base.json.JsonWriter.NullIfEmpty;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
@@ -25,19 +32,26 @@ import java.util.Optional;
  * @see AllocatorStatus
  */
 public record IpamReport(
-        @JsonMember(nullIfEmpty = true, lenient = true) Optional<Paxos> paxos,
+        @JsonInclude(ALWAYS) @JsonLenient Optional<Paxos> paxos,
         Cidr range,
-        @JsonMember(lenient = true) long rangeNumIPs,
-        @JsonMember(lenient = true) long activeIPs,
-        @JsonMember(lenient = true) String defaultSubnet,
-        @JsonMember(nullIfEmpty = true, required = true) List<Entry> entries,
-        @JsonMember(nullIfEmpty = true, lenient = true) List<Claim> pendingClaims,
-        @JsonMember(nullIfEmpty = true, required = true) List<String> pendingAllocates,
-        @JsonMember(omitEmpty = true) List<String> faults,
-        @JsonMember(omitEmpty = true) List<Clash> clashes,
-        @JsonMember(omitEmpty = true) List<Clash> strays,
-        @JsonMember(omitEmpty = true) List<String> losingRanges,
-        @JsonMember(omitEmpty = true) List<PeerName> declaredGone)
+        @JsonLenient long rangeNumIPs,
+        @JsonLenient long activeIPs,
+        @JsonLenient String defaultSubnet,
+
+        @JsonProperty(required = true) @JsonSerialize(using = NullIfEmpty.class)
+        List<Entry> entries,
+
+        @JsonSerialize(using = NullIfEmpty.class) @JsonLenient
+        List<Claim> pendingClaims,
+
+        @JsonProperty(required = true) @JsonSerialize(using = NullIfEmpty.class)
+        List<String> pendingAllocates,
+
+        @JsonInclude(NON_EMPTY) List<String> faults,
+        @JsonInclude(NON_EMPTY) List<Clash> clashes,
+        @JsonInclude(NON_EMPTY) List<Clash> strays,
+        @JsonInclude(NON_EMPTY) List<String> losingRanges,
+        @JsonInclude(NON_EMPTY) List<PeerName> declaredGone)
         implements Capitalized {
 
     /** The pending election of the first range owners. */
@@ -49,16 +63,16 @@ public record IpamReport(
      * @param reachable whether its owner is in the mesh
      */
     public record Entry(
-            @JsonMember(lenient = true) String token,
+            @JsonLenient String token,
             long size,
             String peer,
-            @JsonMember("Nickname") String nickName,
-            @JsonMember("IsKnownPeer") boolean reachable,
-            @JsonMember(lenient = true) long version)
+            @JsonProperty("Nickname") String nickName,
+            @JsonProperty("IsKnownPeer") boolean reachable,
+            @JsonLenient long version)
             implements Capitalized {}
 
     /** A waiting request for a specific address. */
-    public record Claim(String ident, @JsonMember("CIDR") ClaimedAddress address) implements Capitalized {}
+    public record Claim(String ident, @JsonProperty("CIDR") ClaimedAddress address) implements Capitalized {}
 
     /** Weave Net writes this address, unlike the others, as an object. */
     public record ClaimedAddress(String addr, int prefixLen) implements Capitalized {}
@@ -70,9 +84,9 @@ public record IpamReport(
      * @param other the other peer
      */
     public record Clash(
-            @JsonMember("Ident") String identifier,
-            @JsonMember("CIDR") Cidr address,
-            @JsonMember(lenient = true) String owner,
+            @JsonProperty("Ident") String identifier,
+            @JsonProperty("CIDR") Cidr address,
+            @JsonLenient String owner,
             String other)
             implements Capitalized {}
 

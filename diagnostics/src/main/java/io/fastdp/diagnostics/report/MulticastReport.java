@@ -1,6 +1,9 @@
 package io.fastdp.diagnostics.report;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.fastdp.base.json.JsonCode;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.multicast.group.FloodReason;
 import java.util.List;
@@ -16,9 +19,9 @@ import java.util.Optional;
  */
 public record MulticastReport(
         Optional<String> error,
-        @JsonMember(value = "Flooded", code = true) Optional<FloodReason> flood,
-        @JsonMember(inline = true, lenient = true) Counts counts,
-        @JsonMember(required = true) List<FloodedPeer> floodedPeers)
+        @JsonProperty("Flooded") @JsonCode Optional<FloodReason> flood,
+        @JsonUnwrapped @JsonLenient Counts counts,
+        @JsonProperty(required = true) List<FloodedPeer> floodedPeers)
         implements Capitalized {
 
     /** The groups and subscribers on this node, the copies of multicast frames so far, and the other nodes. */
@@ -34,7 +37,5 @@ public record MulticastReport(
 
     /** A node that is sent all groups. Its nickname is blank if unknown. */
     public record FloodedPeer(
-            String name,
-            String nickName,
-            @JsonMember(code = true) FloodReason reason) implements Capitalized {}
+            String name, String nickName, @JsonCode FloodReason reason) implements Capitalized {}
 }

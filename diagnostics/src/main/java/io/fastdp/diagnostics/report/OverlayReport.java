@@ -1,6 +1,9 @@
 package io.fastdp.diagnostics.report;
 
-import io.fastdp.base.json.JsonMember;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import java.util.List;
@@ -13,15 +16,14 @@ import java.util.Optional;
  * @param sleeve always empty, as in Weave Net
  */
 public record OverlayReport(
-        Optional<Datapath> fastdp,
-        @JsonMember(nullIfEmpty = true) Optional<String> sleeve) implements JsonRecord {
+        Optional<Datapath> fastdp, @JsonInclude(ALWAYS) Optional<String> sleeve) implements JsonRecord {
     public static final OverlayReport NONE = new OverlayReport(Optional.empty(), Optional.empty());
 
     /** In the agent, the first access to either list reads it from the kernel, and may block meanwhile. */
     public record Datapath(List<Vport> vports, List<Flow> flows) implements Capitalized {}
 
     /** A port of the datapath. Its type is {@code internal}, {@code netdev} or {@code vxlan}. */
-    public record Vport(@JsonMember("ID") int number, String name, String typeName) implements Capitalized {}
+    public record Vport(@JsonProperty("ID") int number, String name, String typeName) implements Capitalized {}
 
     /**
      * A flow as the kernel has it, with the traffic that it has forwarded so far.
@@ -31,6 +33,6 @@ public record OverlayReport(
      * @param used kernel's time of last use in milliseconds since boot, 0 if never
      */
     public record Flow(
-            @JsonMember("FlowKeys") List<String> keys, List<String> actions, long packets, long bytes, long used)
+            @JsonProperty("FlowKeys") List<String> keys, List<String> actions, long packets, long bytes, long used)
             implements Capitalized {}
 }

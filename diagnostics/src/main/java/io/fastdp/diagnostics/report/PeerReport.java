@@ -1,9 +1,15 @@
 package io.fastdp.diagnostics.report;
 
-import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.google.common.primitives.UnsignedLong;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonRecord.Capitalized;
+import io.fastdp.base.json.JsonWriter.NullIfEmpty;
 import java.math.BigInteger;
 import java.util.List;
 
@@ -23,25 +29,26 @@ import java.util.List;
 public record PeerReport(
         String name,
         String nickName,
-        @JsonMember("UID") Unsigned uid,
-        @JsonMember("ShortID") int shortId,
+        @JsonProperty("UID") Unsigned uid,
+        @JsonProperty("ShortID") int shortId,
         Unsigned version,
 
-        @JsonMember(value = "Connections", nullIfEmpty = true)
+        @JsonProperty("Connections") @JsonSerialize(using = NullIfEmpty.class)
         List<Link> links,
 
-        @JsonMember(ignored = true) int established)
+        @JsonIgnore @JsonLenient int established)
         implements Capitalized {
 
     /** An unsigned 64-bit number. */
-    public record Unsigned(long bits) implements JsonRecord.Custom {
-        @Override
-        public Object toJson() {
-            return bits >= 0 ? (Object) bits : new BigInteger(Long.toUnsignedString(bits));
+    public record Unsigned(long bits) implements JsonRecord {
+        @JsonValue
+        BigInteger value() {
+            return UnsignedLong.fromLongBits(bits).bigIntegerValue();
         }
 
-        static Unsigned fromJson(JsonField field) {
-            return new Unsigned(Long.parseUnsignedLong(field.value().toString()));
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static Unsigned of(BigInteger value) {
+            return new Unsigned(UnsignedLong.valueOf(value).longValue());
         }
     }
 

@@ -2,8 +2,8 @@ package io.fastdp.diagnostics.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +34,7 @@ public record PolicyExplanation(
     }
 
     /** A pod at one end of the connection. */
-    public record Pod(@JsonMember("pod") String name, String node, InetAddress address) implements JsonRecord {}
+    public record Pod(@JsonProperty("pod") String name, String node, InetAddress address) implements JsonRecord {}
 
     /** Returns false if the agent has no verdict, because it does not enforce the policies or know the pod. */
     public boolean known() {

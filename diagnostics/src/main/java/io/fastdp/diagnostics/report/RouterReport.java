@@ -1,7 +1,15 @@
 package io.fastdp.diagnostics.report;
 
-import io.fastdp.base.json.JsonMember;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import io.fastdp.base.json.JsonCode;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
+import io.fastdp.base.json.JsonWriter.NullIfEmpty;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.MacAddress;
 import java.util.List;
@@ -22,24 +30,27 @@ import java.util.stream.Collectors;
  * @param podMtu absent before the start
  */
 public record RouterReport(
-        @JsonMember(inline = true) Settings settings,
-        @JsonMember(lenient = true) List<PeerReport> peers,
-        @JsonMember(required = true) List<UnicastRoute> unicastRoutes,
+        @JsonUnwrapped Settings settings,
+        @JsonLenient List<PeerReport> peers,
+        @JsonProperty(required = true) List<UnicastRoute> unicastRoutes,
         List<BroadcastRoute> broadcastRoutes,
-        @JsonMember(nullIfEmpty = true, required = true) List<ConnectionReport> connections,
-        @JsonMember(lenient = true) long terminationCount,
-        @JsonMember(nullIfEmpty = true) List<String> targets,
-        @JsonMember(lenient = true) OverlayReport overlayDiagnostics,
-        List<String> trustedSubnets,
-        @JsonMember(value = "Interface", lenient = true) String interfaceName,
-        @JsonMember(lenient = true) CaptureStats captureStats,
 
-        @JsonMember(value = "MACs", nullIfEmpty = true, required = true)
+        @JsonProperty(required = true) @JsonSerialize(using = NullIfEmpty.class)
+        List<ConnectionReport> connections,
+
+        @JsonLenient long terminationCount,
+        @JsonSerialize(using = NullIfEmpty.class) List<String> targets,
+        @JsonLenient OverlayReport overlayDiagnostics,
+        List<String> trustedSubnets,
+        @JsonProperty("Interface") @JsonLenient String interfaceName,
+        @JsonLenient CaptureStats captureStats,
+
+        @JsonProperty(value = "MACs", required = true) @JsonSerialize(using = NullIfEmpty.class)
         List<MacOwner> macs,
 
-        @JsonMember(omitEmpty = true) List<HeldPeer> heldPeers,
-        @JsonMember(omitEmpty = true) List<LostPeer> lostPeers,
-        @JsonMember("PodMTU") Optional<PodMtu> podMtu)
+        @JsonInclude(NON_EMPTY) List<HeldPeer> heldPeers,
+        @JsonInclude(NON_EMPTY) List<LostPeer> lostPeers,
+        @JsonProperty("PodMTU") Optional<PodMtu> podMtu)
         implements Capitalized {
 
     /** A router that has not started. */
@@ -68,11 +79,11 @@ public record RouterReport(
      * @param port the TCP port of the mesh; 0 while the agent is starting
      */
     public record Settings(
-            @JsonMember(lenient = true) String protocol,
-            @JsonMember(lenient = true) int protocolMinVersion,
-            @JsonMember(lenient = true) int protocolMaxVersion,
+            @JsonLenient String protocol,
+            @JsonLenient int protocolMinVersion,
+            @JsonLenient int protocolMaxVersion,
             Optional<Boolean> encryption,
-            @JsonMember(lenient = true) boolean peerDiscovery,
+            @JsonLenient boolean peerDiscovery,
             String name,
             String nickName,
             int port)
@@ -85,7 +96,8 @@ public record RouterReport(
 
     /** The peers to which the broadcasts of one source are relayed; none if this peer is a leaf. */
     public record BroadcastRoute(
-            String source, @JsonMember(nullIfEmpty = true) List<String> via) implements Capitalized {}
+            String source,
+            @JsonSerialize(using = NullIfEmpty.class) List<String> via) implements Capitalized {}
 
     /** The packets that matched no flow since the start, if the node has an openvswitch datapath. */
     public record CaptureStats(Optional<Long> flowMisses) implements Capitalized {
@@ -102,9 +114,8 @@ public record RouterReport(
             String mac,
             String name,
             String nickName,
-            @JsonMember(lenient = true) String lastSeen,
-            @JsonMember(code = true) Optional<Origin> origin)
-            implements Capitalized {}
+            @JsonLenient String lastSeen,
+            @JsonCode Optional<Origin> origin) implements Capitalized {}
 
     /** How a MAC address that is not tracked by its frames became known. */
     public enum Origin {
@@ -124,10 +135,10 @@ public record RouterReport(
      */
     public record HeldPeer(
             String name,
-            @JsonMember(lenient = true) String nickName,
-            @JsonMember(lenient = true) String via,
+            @JsonLenient String nickName,
+            @JsonLenient String via,
             String address,
-            @JsonMember(lenient = true) long secondsLeft)
+            @JsonLenient long secondsLeft)
             implements Capitalized {
 
         /** The remaining hold time, as {@code 4m12s}. */
@@ -145,7 +156,7 @@ public record RouterReport(
      * @param reason what limits it, for people
      * @param blackHole whether the limit is a hop that drops larger packets without an ICMP error
      */
-    public record PodMtu(@JsonMember("MTU") int mtu, String reason, boolean blackHole) implements Capitalized {}
+    public record PodMtu(@JsonProperty("MTU") int mtu, String reason, boolean blackHole) implements Capitalized {}
 
     /** Omits the large tables: peers, broadcast routes, the datapath, and all MAC addresses but the given ones. */
     public RouterReport withoutTables(List<String> keptMacs) {

@@ -2,8 +2,8 @@ package io.fastdp.diagnostics.rpc;
 
 import com.google.common.base.Suppliers;
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -45,8 +45,8 @@ public record RpcResult(PeerId peer, Outcome outcome, Detail detail, String reas
     public record Entry(
             String peer,
             String node,
-            @JsonMember(code = true, ifUnknown = "REFUSED") Outcome outcome,
-            @JsonMember(code = true) Optional<Detail> detail,
+            @JsonCode(ifUnknown = "REFUSED") Outcome outcome,
+            @JsonCode Optional<Detail> detail,
             String reason,
             JsonField answer)
             implements JsonRecord {

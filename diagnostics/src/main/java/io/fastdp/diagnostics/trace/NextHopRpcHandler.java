@@ -1,6 +1,6 @@
 package io.fastdp.diagnostics.trace;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.RpcHandler;
@@ -22,7 +22,7 @@ public record NextHopRpcHandler(StatusSource agent)
 
     public record Request(String peer) implements JsonRecord {}
 
-    public record Response(@JsonMember(inline = true) Optional<MeshHop> hop) implements JsonRecord {}
+    public record Response(@JsonUnwrapped Optional<MeshHop> hop) implements JsonRecord {}
 
     @Override
     public Response handle(PeerName requester, Request request) throws IOException {

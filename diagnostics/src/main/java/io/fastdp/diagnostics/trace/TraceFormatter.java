@@ -1,8 +1,12 @@
 package io.fastdp.diagnostics.trace;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -257,20 +261,20 @@ public final class TraceFormatter {
             Optional<String> toDo,
             boolean agrees,
             Optional<String> notSeen,
-            @JsonMember(code = true) TraceStep.Verdict foretold,
+            @JsonCode TraceStep.Verdict foretold,
             List<Step> steps,
             List<String> sightings,
-            @JsonMember(omitEmpty = true) List<Fixed> fixed,
-            @JsonMember(omitEmpty = true) List<String> remarks)
+            @JsonInclude(NON_EMPTY) List<Fixed> fixed,
+            @JsonInclude(NON_EMPTY) List<String> remarks)
             implements JsonRecord {}
 
     private record Step(
             String name,
-            @JsonMember(inline = true) Optional<Seen> seen,
-            @JsonMember(code = true) TraceStep.Verdict verdict,
+            @JsonUnwrapped Optional<Seen> seen,
+            @JsonCode TraceStep.Verdict verdict,
             String what,
             Optional<String> toDo,
-            @JsonMember(inline = true) Optional<Count.Members> count)
+            @JsonUnwrapped Optional<Count.Members> count)
             implements JsonRecord {}
 
     private record Fixed(String address, String pod, String node) implements JsonRecord {}

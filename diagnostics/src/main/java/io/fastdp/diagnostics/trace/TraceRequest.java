@@ -1,8 +1,8 @@
 package io.fastdp.diagnostics.trace;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.Streams;
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
 import io.fastdp.netlink.MacAddress;
@@ -26,7 +26,7 @@ import java.util.Optional;
 public record TraceRequest(
         long milliseconds,
         String from,
-        @JsonMember(inline = true) Probe probe,
+        @JsonUnwrapped Probe probe,
         Optional<String> underlay,
         Optional<Boolean> encrypted,
         Optional<String> overlay,

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.RemoteTrace.Row;
@@ -14,8 +15,8 @@ import java.util.Optional;
 /** A {@link RemoteTrace} as the destination's node sends it. A verdict of a later release reads as empty. Immutable. */
 public record TraceResponse(
         String name,
-        @JsonMember(code = true) Optional<Verdict> arrives,
-        @JsonMember(code = true) Optional<Verdict> answered,
+        @JsonCode Optional<Verdict> arrives,
+        @JsonCode Optional<Verdict> answered,
         boolean arrived,
         List<Step> steps,
         Optional<ProbeLosses> losses)
@@ -28,14 +29,14 @@ public record TraceResponse(
     }
 
     record Step(
-            @JsonMember(inline = true) Optional<Place> place,
+            @JsonUnwrapped Optional<Place> place,
             String name,
-            @JsonMember(code = true) Optional<Verdict> verdict,
+            @JsonCode Optional<Verdict> verdict,
             String what,
             Optional<String> toDo,
             boolean there,
             boolean back,
-            @JsonMember(inline = true) Optional<Count.Members> count)
+            @JsonUnwrapped Optional<Count.Members> count)
             implements JsonRecord {
         static Step of(Row row) {
             TraceStep step = row.step();

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.verify;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.rpc.RpcKind.Empty;
@@ -59,13 +60,13 @@ public final class VerifyRpc {
      * @param multicast empty if the node's release has no multicast test
      */
     public record Endpoint(
-            @JsonMember("address") String ipv4,
+            @JsonProperty("address") String ipv4,
 
-            @JsonMember(value = "address6", lenient = true) String ipv6,
+            @JsonProperty("address6") @JsonLenient String ipv6,
 
             boolean exposed,
-            @JsonMember(lenient = true) boolean directRouting,
-            @JsonMember(lenient = true) boolean secondary,
+            @JsonLenient boolean directRouting,
+            @JsonLenient boolean secondary,
             Optional<Multicast> multicast)
             implements JsonRecord {
         public Endpoint {
@@ -81,8 +82,8 @@ public final class VerifyRpc {
      * @param isSnooping whether it runs with {@code --multicast-snooping}
      */
     public record Multicast(
-            @JsonMember("allowed") boolean isAllowed,
-            @JsonMember("snooping") boolean isSnooping) implements JsonRecord {}
+            @JsonProperty("allowed") boolean isAllowed,
+            @JsonProperty("snooping") boolean isSnooping) implements JsonRecord {}
 
     /**
      * The result of the step {@code group-send}.
@@ -91,7 +92,7 @@ public final class VerifyRpc {
      * @param withheld the peer names of the neighbours that the node's filter spared throughout
      * @param kernelError why the node's kernel does not apply that filter; blank if it does
      */
-    record Sent(String error, @JsonMember(required = true) List<String> withheld, String kernelError)
+    record Sent(String error, @JsonProperty(required = true) List<String> withheld, String kernelError)
             implements JsonRecord {}
 
     /**
@@ -102,7 +103,7 @@ public final class VerifyRpc {
      */
     record Received(int distinct, int copies) implements JsonRecord {}
 
-    record Counts(@JsonMember(required = true) List<Received> received) implements JsonRecord {}
+    record Counts(@JsonProperty(required = true) List<Received> received) implements JsonRecord {}
 
     /**
      * The result of the step {@code direct}, in peer names.
@@ -111,8 +112,8 @@ public final class VerifyRpc {
      * @param pending the nodes with a direct path, which the packets of the endpoints do not take
      */
     public record Direct(
-            @JsonMember(required = true) List<String> routed,
-            @JsonMember(required = true) List<String> pending) implements JsonRecord {}
+            @JsonProperty(required = true) List<String> routed,
+            @JsonProperty(required = true) List<String> pending) implements JsonRecord {}
 
     /**
      * One connection attempt of the step {@code outside}.
@@ -122,16 +123,16 @@ public final class VerifyRpc {
     public record Attempt(String name, String failure) implements JsonRecord {}
 
     /** The attempts to connect to external targets. */
-    public record Outside(@JsonMember(required = true) List<Attempt> ways) implements JsonRecord {}
+    public record Outside(@JsonProperty(required = true) List<Attempt> ways) implements JsonRecord {}
 
     /** The results of probing the targets, in their order. */
-    public record Paths(@JsonMember(required = true) List<ReachabilityMatrix.Path> paths) implements JsonRecord {}
+    public record Paths(@JsonProperty(required = true) List<ReachabilityMatrix.Path> paths) implements JsonRecord {}
 
     /** The addresses from which probes arrived. */
-    public record Heard(@JsonMember(required = true) Set<String> heard) implements JsonRecord {}
+    public record Heard(@JsonProperty(required = true) Set<String> heard) implements JsonRecord {}
 
     /** How many numbered probes have arrived from each target, in their order. */
-    record Arrivals(@JsonMember(required = true) List<Integer> arrived) implements JsonRecord {}
+    record Arrivals(@JsonProperty(required = true) List<Integer> arrived) implements JsonRecord {}
 
     /** The throughput to the target, in megabits per second. */
     public record Load(long mbits) implements JsonRecord {}

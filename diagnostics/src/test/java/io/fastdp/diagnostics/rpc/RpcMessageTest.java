@@ -64,14 +64,21 @@ class RpcMessageTest {
 
     @Test
     void deepNestingIsWrittenOnTheSmallStackOfAnAgentsThread() throws InterruptedException {
-        byte[] deep = message(RpcMessage.Type.RESPONSE, "{\"a\":" + "[".repeat(990) + "]".repeat(990) + "}");
+        byte[] deep = message(RpcMessage.Type.RESPONSE, "{\"a\":" + "[".repeat(99) + "]".repeat(99) + "}");
         StringBuilder text = new StringBuilder();
         Thread small = new Thread(null, () -> text.append(json(deep)), "small", 256 << 10);
 
         small.start();
         small.join();
 
-        assertThat(text).hasSize(990 * 2 + 6);
+        assertThat(text).hasSize(99 * 2 + 6);
+    }
+
+    @Test
+    void deeperNestingIsRefused() {
+        byte[] deep = message(RpcMessage.Type.RESPONSE, "{\"a\":" + "[".repeat(100) + "]".repeat(100) + "}");
+
+        assertThatThrownBy(() -> RpcMessage.decode(deep).json()).isInstanceOf(MalformedMessageException.class);
     }
 
     @Test

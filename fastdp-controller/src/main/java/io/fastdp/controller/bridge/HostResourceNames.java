@@ -1,6 +1,6 @@
 package io.fastdp.controller.bridge;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.LaunchConfig;
@@ -20,7 +20,7 @@ import java.util.Optional;
 public record HostResourceNames(
         String bridge,
         String datapath,
-        @JsonMember("DBPrefix") String dbPrefix) implements JsonRecord.Capitalized {
+        @JsonProperty("DBPrefix") String dbPrefix) implements JsonRecord.Capitalized {
     public static final String DEFAULT_BRIDGE = "weave";
     public static final String DEFAULT_DATAPATH = "datapath";
     public static final String DEFAULT_DB_PREFIX = "/weavedb/weave";

@@ -1,6 +1,6 @@
 package io.fastdp.controller.config;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.packet.InetSocketName;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param only whether containers get only the derived IPv6 address and not the IPv4 address, {@code --ipv6-only}
  * @param masquerade whether packets to and from other networks get the host's address, off by {@code --no-masq6}
  */
-public record Ipv6Range(@JsonMember("Range") IpPrefix prefix, boolean only, boolean masquerade)
+public record Ipv6Range(@JsonProperty("Range") IpPrefix prefix, boolean only, boolean masquerade)
         implements JsonRecord.Capitalized {
 
     /** The longest prefix that leaves room for an IPv4 address. */

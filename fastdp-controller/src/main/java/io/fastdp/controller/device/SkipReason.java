@@ -1,6 +1,6 @@
 package io.fastdp.controller.device;
 
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * @param code for programs
  * @param text for the operator
  */
-public record SkipReason(@JsonMember(code = true) Code code, String text) implements JsonRecord.Capitalized {
+public record SkipReason(@JsonCode Code code, String text) implements JsonRecord.Capitalized {
 
     /** The causes, in the order in which they are checked. */
     public enum Code {

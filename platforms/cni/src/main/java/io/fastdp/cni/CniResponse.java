@@ -1,6 +1,8 @@
 package io.fastdp.cni;
 
-import io.fastdp.base.json.JsonMember;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +28,7 @@ record CniResponse(String directive, String text, String error) {
             CniVersion cniVersion,
             int code,
             String msg,
-            @JsonMember(omitEmpty = true) String details) implements JsonRecord {}
+            @JsonInclude(NON_EMPTY) String details) implements JsonRecord {}
 
     CniResponse(String directive, String text) {
         this(directive, text, "");

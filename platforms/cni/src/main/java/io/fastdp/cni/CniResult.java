@@ -1,11 +1,14 @@
 package io.fastdp.cni;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.attach.PodRoute;
@@ -40,8 +43,8 @@ record CniResult(
      */
     record Interface(
             String name,
-            @JsonMember(omitEmpty = true) String mac,
-            @JsonMember(omitEmpty = true) String sandbox) implements JsonRecord {}
+            @JsonInclude(NON_EMPTY) String mac,
+            @JsonInclude(NON_EMPTY) String sandbox) implements JsonRecord {}
 
     /**
      * An IP address of the pod.
@@ -137,15 +140,15 @@ record CniResult(
     /** The format since version 0.3.0. */
     private record Current(
             CniVersion cniVersion,
-            @JsonMember(omitEmpty = true) List<Object> interfaces,
+            @JsonInclude(NON_EMPTY) List<Object> interfaces,
             List<Object> ips,
-            @JsonMember(omitEmpty = true) List<Object> routes,
+            @JsonInclude(NON_EMPTY) List<Object> routes,
             Map<String, Object> dns)
             implements JsonRecord {}
 
     private record Address(
             Optional<String> version,
-            @JsonMember("interface") Optional<Integer> index,
+            @JsonProperty("interface") Optional<Integer> index,
             String address,
             Optional<InetAddress> gateway)
             implements JsonRecord {}
@@ -157,7 +160,7 @@ record CniResult(
     private record Family(
             String ip,
             Optional<InetAddress> gateway,
-            @JsonMember(omitEmpty = true) List<Map<String, Object>> routes) implements JsonRecord {}
+            @JsonInclude(NON_EMPTY) List<Map<String, Object>> routes) implements JsonRecord {}
 
     private static Map<String, Object> route(PodRoute route, CniVersion version) {
         Map<String, Object> json = new LinkedHashMap<>(Map.of("dst", Ip.text(route.destination())));

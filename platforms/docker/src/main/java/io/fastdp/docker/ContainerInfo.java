@@ -1,6 +1,6 @@
 package io.fastdp.docker;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.dns.DomainNames;
@@ -60,9 +60,9 @@ public record ContainerInfo(
 
     /** The container's interface on one network. */
     public record Endpoint(
-            @JsonMember("EndpointID") String id,
-            @JsonMember("NetworkID") String networkId,
-            @JsonMember("IPAddress") String address,
+            @JsonProperty("EndpointID") String id,
+            @JsonProperty("NetworkID") String networkId,
+            @JsonProperty("IPAddress") String address,
             List<String> aliases)
             implements Capitalized {}
 

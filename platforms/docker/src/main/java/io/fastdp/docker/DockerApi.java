@@ -1,8 +1,8 @@
 package io.fastdp.docker;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.http.HttpCall;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -87,7 +87,7 @@ public final class DockerApi {
     }
 
     /** An endpoint has the name of its container. */
-    public record NamedEndpoint(@JsonMember("EndpointID") String id, String name) implements Capitalized {}
+    public record NamedEndpoint(@JsonProperty("EndpointID") String id, String name) implements Capitalized {}
 
     record Members(Map<String, NamedEndpoint> containers) implements Capitalized {}
 
@@ -148,7 +148,7 @@ public final class DockerApi {
     /** Something that happened to a container or a network, which is the actor. */
     record Event(String type, String action, Actor actor) implements Capitalized {}
 
-    record Actor(@JsonMember("ID") String id, Map<String, String> attributes) implements Capitalized {}
+    record Actor(@JsonProperty("ID") String id, Map<String, String> attributes) implements Capitalized {}
 
     /** A streamed response with one event on each line. */
     record EventStream(HttpCall call) implements Closeable {

@@ -1,6 +1,6 @@
 package io.fastdp.docker;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.ipam.address.Cidr;
 import java.util.List;
@@ -13,13 +13,16 @@ public record DockerNetwork(
         String driver,
         boolean internal,
         Map<String, String> options,
-        @JsonMember("IPAM") Ipam ipam)
+        @JsonProperty("IPAM") Ipam ipam)
         implements Capitalized {
     record Ipam(String driver, List<Pool> config) implements Capitalized {}
 
     /** The gateway may have a prefix length. */
     record Pool(
-            String subnet, @JsonMember("IPRange") String range, String gateway, Map<String, String> auxiliaryAddresses)
+            String subnet,
+            @JsonProperty("IPRange") String range,
+            String gateway,
+            Map<String, String> auxiliaryAddresses)
             implements Capitalized {
         boolean isIpv4() {
             return subnet.matches("[0-9.]+/\\d+");

@@ -1,9 +1,9 @@
 package io.fastdp.docker;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.InterfaceRequest;
@@ -76,24 +76,25 @@ final class NetworkPlugin {
 
     private record PoolRequest(String pool, String subPool, boolean v6) implements Capitalized {}
 
-    private record AddressRequest(@JsonMember("PoolID") String poolId, String address, Map<String, String> options)
+    private record AddressRequest(@JsonProperty("PoolID") String poolId, String address, Map<String, String> options)
             implements Capitalized {}
 
     private record NetworkRequest(
-            @JsonMember("NetworkID") String id,
-            @JsonMember("IPv4Data") List<NetworkPool> pools,
-            DriverOptions options) implements Capitalized {}
+            @JsonProperty("NetworkID") String id,
+            @JsonProperty("IPv4Data") List<NetworkPool> pools,
+            DriverOptions options)
+            implements Capitalized {}
 
     private record DriverOptions(
-            @JsonMember("com.docker.network.generic") Map<String, String> given) implements Capitalized {}
+            @JsonProperty("com.docker.network.generic") Map<String, String> given) implements Capitalized {}
 
     private record NetworkPool(String addressSpace, String pool) implements Capitalized {}
 
     /** Only {@code CreateEndpoint} has the interface, and only {@code Join} has the sandbox. */
     private record EndpointRequest(
-            @JsonMember("EndpointID") String id,
-            @JsonMember("NetworkID") String network,
-            @JsonMember("Interface") Interface link,
+            @JsonProperty("EndpointID") String id,
+            @JsonProperty("NetworkID") String network,
+            @JsonProperty("Interface") Interface link,
             String sandboxKey)
             implements Capitalized {}
 

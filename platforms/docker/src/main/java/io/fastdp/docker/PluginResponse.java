@@ -1,6 +1,6 @@
 package io.fastdp.docker;
 
-import io.fastdp.base.json.JsonMember;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
@@ -26,11 +26,11 @@ sealed interface PluginResponse extends JsonRecord.Capitalized {
         }
     }
 
-    record Pool(@JsonMember("PoolID") String id, Cidr pool, Map<String, Cidr> data) implements PluginResponse {}
+    record Pool(@JsonProperty("PoolID") String id, Cidr pool, Map<String, Cidr> data) implements PluginResponse {}
 
     record Address(Cidr address) implements PluginResponse {}
 
-    record Endpoint(@JsonMember("Interface") Assigned assigned) implements PluginResponse {}
+    record Endpoint(@JsonProperty("Interface") Assigned assigned) implements PluginResponse {}
 
     record Assigned(Optional<IpPrefix> addressIPv6, Optional<MacAddress> macAddress) implements Capitalized {}
 

@@ -1,5 +1,9 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.fastdp.agent.cli.client.AgentClient;
@@ -19,7 +23,6 @@ import io.fastdp.agent.diagnostics.KubeletReportCheck;
 import io.fastdp.agent.kubernetes.KubernetesIntegration;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.bridge.HostResourceNames;
@@ -318,14 +321,12 @@ public final class DoctorCommand {
     }
 
     /** A finding or note in the output of {@code --json}. Only those of other nodes name their node. */
-    record OfNode(
-            Optional<String> node,
-            @JsonMember(inline = true) JsonRecord content) implements JsonRecord {}
+    record OfNode(Optional<String> node, @JsonUnwrapped JsonRecord content) implements JsonRecord {}
 
     private record Output(
             List<JsonRecord> findings,
             List<String> notSeen,
-            @JsonMember(omitEmpty = true) List<JsonRecord> notes) implements JsonRecord {}
+            @JsonInclude(NON_EMPTY) List<JsonRecord> notes) implements JsonRecord {}
 
     static String json(List<Shared> findings, List<String> unseen, NodeVersions versions, List<DoctorNote> advice) {
         List<JsonRecord> all = new ArrayList<>();

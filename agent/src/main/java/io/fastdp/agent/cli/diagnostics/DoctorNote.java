@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.ListMultimap;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
@@ -22,8 +22,7 @@ import java.util.Optional;
  *
  * @param details the further fields of the note's JSON form
  */
-record DoctorNote(
-        String what, String toDo, @JsonMember(inline = true) JsonRecord details) implements JsonRecord {
+record DoctorNote(String what, String toDo, @JsonUnwrapped JsonRecord details) implements JsonRecord {
     private static final double MEGABIT = 1e6;
 
     record Versions(Map<String, List<String>> versions) implements JsonRecord {}

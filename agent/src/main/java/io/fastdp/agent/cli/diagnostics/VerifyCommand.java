@@ -1,5 +1,9 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.terminal.Arguments;
@@ -9,7 +13,6 @@ import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonFieldException;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -345,7 +348,7 @@ public final class VerifyCommand {
      * @param megabits megabits per second
      */
     record Throughput(
-            String from, String to, @JsonMember("mbits") long megabits) implements JsonRecord {}
+            String from, String to, @JsonProperty("mbits") long megabits) implements JsonRecord {}
 
     /** Measures a few pairs, one at a time because each test saturates the link. Returns the slowest first. */
     private List<Throughput> measureThroughput(List<Node> started) throws IOException {
@@ -430,7 +433,7 @@ public final class VerifyCommand {
             List<ReachabilityMatrix.Pair> paths,
             Optional<List<ReachabilityMatrix.Pair>> paths6,
             List<Throughput> throughput,
-            @JsonMember(omitEmpty = true) List<DirectPath> direct,
+            @JsonInclude(NON_EMPTY) List<DirectPath> direct,
             MulticastCheck.Summary multicast,
             Set<String> notTested,
             LossCheck loss)

@@ -24,7 +24,8 @@ public final class Template {
      *
      * @throws TemplateException if the template refers to a missing field or exceeds a limit
      */
-    public String print(Object root) throws TemplateException {
+    public String print(Object report) throws TemplateException {
+        Object root = TemplateValues.of(report);
         TemplateExecution run = new TemplateExecution(root);
         run.printAll(nodes, root);
         return run.output();

@@ -1,6 +1,9 @@
 package io.fastdp.diagnostics.doctor.finding;
 
-import io.fastdp.base.json.JsonMember;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -107,13 +110,13 @@ public record Finding(
 
     /** A finding as other nodes and programs get it, with its advice as plain text. */
     public record Plain(
-            @JsonMember(code = true) Severity severity,
+            @JsonCode Severity severity,
             String what,
             Optional<Instant> since,
             String toDo,
             List<String> evidence,
             List<String> repair,
-            @JsonMember(omitEmpty = true) boolean aboutPeer)
+            @JsonInclude(NON_DEFAULT) boolean aboutPeer)
             implements JsonRecord {
         /** Accepts what another node sent, truncating long values. Returns empty if it names no fault. */
         public Optional<Finding> toFinding() {

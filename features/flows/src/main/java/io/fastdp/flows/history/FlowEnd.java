@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.policy.model.Protocol;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param ports their named ports
  */
 public record FlowEnd(
-        @JsonMember(code = true, ifUnknown = "UNKNOWN") Kind kind,
+        @JsonCode(ifUnknown = "UNKNOWN") Kind kind,
         String namespace,
         String name,
         Optional<InetAddress> address,

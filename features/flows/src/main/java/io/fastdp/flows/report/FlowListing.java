@@ -2,7 +2,7 @@ package io.fastdp.flows.report;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
@@ -29,11 +29,7 @@ public record FlowListing(Coverage coverage, List<Line> flows) implements JsonRe
 
     /** An end without its labels. */
     public record End(
-            @JsonMember(code = true) FlowEnd.Kind kind,
-            String namespace,
-            String name,
-            Optional<InetAddress> address,
-            String text)
+            @JsonCode FlowEnd.Kind kind, String namespace, String name, Optional<InetAddress> address, String text)
             implements JsonRecord {
         static End of(FlowEnd end) {
             return new End(end.kind(), end.namespace(), end.name(), end.address(), end.toString());

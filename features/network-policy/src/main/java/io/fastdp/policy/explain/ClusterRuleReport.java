@@ -1,6 +1,8 @@
 package io.fastdp.policy.explain;
 
-import io.fastdp.base.json.JsonMember;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.ClusterMatch;
 
@@ -9,7 +11,7 @@ record ClusterRuleReport(
         String tier,
         String policy,
         int index,
-        @JsonMember(omitEmpty = true) String name,
+        @JsonInclude(NON_EMPTY) String name,
         String action) implements JsonRecord {
     static ClusterRuleReport of(ClusterMatch match) {
         return new ClusterRuleReport(

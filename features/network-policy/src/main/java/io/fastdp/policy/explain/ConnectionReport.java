@@ -1,6 +1,8 @@
 package io.fastdp.policy.explain;
 
-import io.fastdp.base.json.JsonMember;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ConnectionVerdict;
@@ -53,7 +55,7 @@ final class ConnectionReport {
             List<NamespacedName> isolatedBy,
             Optional<String> rule,
             List<String> misses,
-            @JsonMember(omitEmpty = true) List<ClusterRuleReport> clusterRules)
+            @JsonInclude(NON_EMPTY) List<ClusterRuleReport> clusterRules)
             implements JsonRecord {}
 
     private ConnectionReport(

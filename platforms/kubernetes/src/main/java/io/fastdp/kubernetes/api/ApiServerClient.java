@@ -1,9 +1,9 @@
 package io.fastdp.kubernetes.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldFilter;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.kubernetes.api.ApiHttpClient.Request;
 import io.fastdp.kubernetes.objects.NodeObject;
@@ -69,8 +69,7 @@ public final class ApiServerClient {
     /** A ConfigMap of {@code kube-system}. */
     public record ConfigMap(ObjectMeta metadata, Map<String, String> data) implements JsonRecord {}
 
-    private record NewConfigMap(@JsonMember(inline = true) NewObject header, Map<String, String> data)
-            implements JsonRecord {}
+    private record NewConfigMap(@JsonUnwrapped NewObject header, Map<String, String> data) implements JsonRecord {}
 
     /** What every object needs to be created. */
     record NewObject(String apiVersion, String kind, Name metadata) implements JsonRecord {

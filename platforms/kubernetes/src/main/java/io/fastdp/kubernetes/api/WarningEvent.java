@@ -1,6 +1,10 @@
 package io.fastdp.kubernetes.api;
 
-import io.fastdp.base.json.JsonMember;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.kubernetes.api.ApiServerClient.NewObject;
 import java.time.Instant;
@@ -28,17 +32,17 @@ public record WarningEvent(String event, Subject object, String reason, String t
      * @param uid may be empty if it is not known
      */
     public record Subject(
-            @JsonMember("apiVersion") String version,
+            @JsonProperty("apiVersion") String version,
             String kind,
             String namespace,
             String name,
-            @JsonMember(omitEmpty = true) String uid)
+            @JsonInclude(NON_EMPTY) String uid)
             implements JsonRecord {}
 
     private record Source(String component, String host) implements JsonRecord {}
 
     private record Event(
-            @JsonMember(inline = true) NewObject header,
+            @JsonUnwrapped NewObject header,
             Subject involvedObject,
             String type,
             String reason,

@@ -1,7 +1,7 @@
 package io.fastdp.kubernetes.objects;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import java.util.List;
 
@@ -9,7 +9,8 @@ import java.util.List;
 public record ObjectList(Metadata metadata, JsonField items) implements JsonRecord {
     /** The token of the next page is empty on the last one. */
     public record Metadata(
-            String resourceVersion, @JsonMember("continue") String next) implements JsonRecord {}
+            String resourceVersion,
+            @JsonProperty("continue") String next) implements JsonRecord {}
 
     public <T> List<T> itemsAs(Class<T> kind) {
         return items.asLenientList(kind);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.async.ByteArrayFeeder;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldFilter;
 import io.fastdp.base.json.JsonTreeBuilder;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectParser {
     private static final JsonFactory FACTORY = new JsonFactoryBuilder()
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .streamReadConstraints(Json.LIMITS)
             .build();
     /**
      * The parser is replaced regularly because it caches all field names, and a pod's managed fields contain its
