@@ -13,9 +13,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4]
+        suite: [all, long]
+        shard: [1, 2]
     uses: ./.github/workflows/test.yml
     with:
-      command: scripts/test --all --shard ${{ matrix.shard }}/4
-      reports: reports-${{ matrix.shard }}
+      command: scripts/test --${{ matrix.suite }} --shard ${{ matrix.shard }}/2
+      reports: reports-${{ matrix.suite }}-${{ matrix.shard }}
       timeout-minutes: 360

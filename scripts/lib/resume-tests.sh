@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154
-# Lets scripts/test --all continue an earlier run. Sourced by scripts/test, which provides `root`, `sources` and `reports`.
+# Lets scripts/test --all and --long continue an earlier run. Sourced by scripts/test, which provides `root`, `sources` and `reports`.
 # A lab puts the reports of a class into a directory of that name, and adds the file `passed` unless it failed or was wholly skipped.
 # Those directories are kept while the inputs of the class stay the same, so the totals always cover all classes.
 

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks slow tests, such as random faults, floods and additional cases. They run only with {@code scripts/test --all}
+ * Marks slow tests, such as random faults, floods and additional cases. They run only with {@code scripts/test --all} or {@code --long},
  * or when their class is named.
  */
 @Retention(RetentionPolicy.RUNTIME)

@@ -30,7 +30,13 @@ record RunOptions(
         REST,
         E2E,
         NEWEST,
-        ALL
+        ALL,
+        LONG;
+
+        /** Whether this is one of the two suites that together make the run before a release. */
+        boolean isForRelease() {
+            return this == ALL || this == LONG;
+        }
     }
 
     /** One of {@code count} parts of a run, numbered from 1. */

@@ -50,19 +50,29 @@ final class RunPlanner {
                 addUsual(test, Scope.REST);
                 add(test, Configuration.MAIN, kernel(test, Configuration.MAIN), Scope.MAIN_SMOKE);
             }
-            case ALL -> {
-                addUsual(test, Scope.THOROUGH);
-                addRepetitions(test);
-                // This run is divided by configuration instead of being moved to one.
-                options.configuration()
-                        .ifPresent(only -> units.removeIf(unit -> unit.setting().configuration() != only));
-            }
+            case ALL, LONG -> addForRelease(test);
         }
+    }
+
+    /** The random seeds and the newest kernel belong to {@link Suite#LONG}, and everything else to {@link Suite#ALL}. */
+    private void addForRelease(Class<?> test) {
+        Suite suite = test.isAnnotationPresent(Seeds.class) ? Suite.LONG : Suite.ALL;
+        if (options.suite() == suite) {
+            addUsual(test, Scope.THOROUGH);
+            addRepetitions(test);
+        }
+        if (options.suite() == Suite.LONG) {
+            addNewest(test, false);
+        }
+        // These runs are divided by configuration instead of being moved to one.
+        options.configuration()
+                .ifPresent(only -> units.removeIf(unit -> unit.setting().configuration() != only));
     }
 
     private void addUsual(Class<?> test, Scope scope) {
         List<Configuration> usual = TestClasses.usualConfigurations(test);
-        Optional<Configuration> chosen = options.configuration().filter(any -> options.suite() != Suite.ALL);
+        Optional<Configuration> chosen =
+                options.configuration().filter(any -> !options.suite().isForRelease());
         for (Configuration configuration : chosen.map(List::of).orElse(usual)) {
             if (usual.contains(configuration)) {
                 add(test, configuration, kernel(test, configuration), scope);
@@ -84,7 +94,6 @@ final class RunPlanner {
         furtherKernel(test)
                 .filter(kernel -> kernel != LabKernel.NEWEST)
                 .ifPresent(kernel -> add(test, Configuration.OPENVSWITCH, kernel, Scope.THOROUGH));
-        addNewest(test, false);
     }
 
     private void addNewest(Class<?> test, boolean named) {

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 /** Checks the plans that the real end-to-end classes yield. */
 @Tag("slow")
 class RunPlannerTest {
-    private static final List<Unit> ALL = plan("all");
+    /** The units of the run before a release. */
+    private static final List<Unit> ALL =
+            Stream.concat(plan("all").stream(), plan("long").stream()).toList();
 
     @Test
     void everySubjectHasASmokeTest() {
@@ -59,6 +61,15 @@ class RunPlannerTest {
 
             assertThat(planned).as(test.getName()).isNotEmpty().containsAll(declared);
         }
+    }
+
+    @Test
+    void randomSeedsAndTheNewestKernelRunOnlyInTheLongSuite() {
+        Predicate<Unit> isLong =
+                unit -> unit.setting().seed().isPresent() || unit.setting().kernel() == LabKernel.NEWEST;
+
+        assertThat(plan("all")).noneMatch(isLong);
+        assertThat(plan("long")).allMatch(isLong).containsAll(plan("newest"));
     }
 
     @Test

@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Names a kernel on which {@code scripts/test --all} repeats a class with openvswitch. */
+/** Names a kernel on which {@code scripts/test --all}, or {@code --long} for the newest one, repeats a class with openvswitch. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface AlsoOnKernel {

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Names the seeds of a random test. Each runs in a lab of its own, so that their waits overlap. The test reads its seed
- * from {@link Environment#seed}.
+ * from {@link Environment#seed}. Such a class belongs to {@code scripts/test --long} instead of {@code --all}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
