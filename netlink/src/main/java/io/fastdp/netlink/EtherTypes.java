@@ -7,8 +7,5 @@ public final class EtherTypes {
     public static final int RARP = 0x8035;
     public static final int IPV6 = 0x86dd;
 
-    /** The length of an untagged frame's header, which ends with the type field. */
-    public static final int ETHERNET_HEADER = 14;
-
     private EtherTypes() {}
 }

@@ -30,7 +30,7 @@ public enum IpVersion {
 
     /** The length without options or extension headers. */
     public int headerLength() {
-        return this == IPV4 ? 20 : 40;
+        return this == IPV4 ? HeaderLengths.IPV4_HEADER : HeaderLengths.IPV6_HEADER;
     }
 
     public int sourceOffset() {
@@ -51,7 +51,7 @@ public enum IpVersion {
 
     /** The protocol number of ICMP or ICMPv6. */
     public int icmp() {
-        return this == IPV4 ? 1 : 58;
+        return this == IPV4 ? IpProtocols.ICMP : IpProtocols.ICMPV6;
     }
 
     /** The {@link Sysctl} that passes bridged packets of this version to the host's firewall. */

@@ -13,7 +13,7 @@ import io.fastdp.diagnostics.packetpath.SyntheticPacket;
 import io.fastdp.docker.ContainerInfo;
 import io.fastdp.docker.DockerNetwork;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpProtocols;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,7 @@ record DockerDnsCheck(
         }
         InetAddress gateway = InetAddresses.increment(subnet.get().address());
         InetAddress to = server.getHost().equals(WILDCARD) ? gateway : InetAddresses.forString(server.getHost());
-        return Stream.of(ProbePacket.UDP, ProbePacket.TCP)
+        return Stream.of(IpProtocols.UDP, IpProtocols.TCP)
                 .map(protocol -> new SyntheticPacket(
                         InetAddresses.increment(gateway),
                         to,

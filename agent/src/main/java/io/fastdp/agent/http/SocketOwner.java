@@ -1,12 +1,12 @@
 package io.fastdp.agent.http;
 
 import io.fastdp.base.socket.SocketTable;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.conntrack.ConnectionTuple;
 import io.fastdp.netlink.conntrack.ConntrackNetlink;
 import io.fastdp.netlink.conntrack.TrackedConnection;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ final class SocketOwner {
             return Optional.empty();
         }
         ConnectionTuple reply = new ConnectionTuple(
-                server.getAddress(), client.getAddress(), ProbePacket.TCP, server.getPort(), client.getPort());
+                server.getAddress(), client.getAddress(), IpProtocols.TCP, server.getPort(), client.getPort());
         try (ConntrackNetlink conntrack = ConntrackNetlink.open(NetlinkKernel.host())) {
             return conntrack
                     .find(reply)

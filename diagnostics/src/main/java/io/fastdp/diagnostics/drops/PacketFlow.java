@@ -1,11 +1,13 @@
 package io.fastdp.diagnostics.drops;
 
+import static io.fastdp.netlink.IpProtocols.ESP;
+
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpAddresses;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -19,7 +21,6 @@ import java.util.function.Function;
  * @param port the destination port of TCP or UDP; otherwise 0
  */
 public record PacketFlow(InetAddress source, InetAddress destination, int protocol, int port) implements JsonRecord {
-    static final int ESP = 50;
 
     /** The hardware and protocol types with which ARP for IPv4 over Ethernet begins (RFC 826). */
     private static final int ARP_START = 0x0001_0800;
@@ -39,7 +40,7 @@ public record PacketFlow(InetAddress source, InetAddress destination, int protoc
         for (IpVersion version : IpVersion.values()) {
             if (network.limit() >= version.headerLength() && network.get(0) >> 4 == version.number()) {
                 int protocol = Byte.toUnsignedInt(network.get(version.protocolOffset()));
-                boolean hasPort = (protocol == ProbePacket.TCP || protocol == ProbePacket.UDP)
+                boolean hasPort = (protocol == IpProtocols.TCP || protocol == IpProtocols.UDP)
                         && transport.limit() >= Integer.BYTES;
                 return Optional.of(new PacketFlow(
                         address(network, version.sourceOffset(), version),
@@ -69,9 +70,9 @@ public record PacketFlow(InetAddress source, InetAddress destination, int protoc
     String text(Function<InetAddress, String> names) {
         return names.apply(source) + " to " + names.apply(destination) + ", "
                 + switch (protocol) {
-                    case ProbePacket.TCP -> port + "/tcp";
-                    case ProbePacket.UDP -> port == 0 ? "udp" : port + "/udp";
-                    case ProbePacket.ICMP, ProbePacket.ICMPV6 -> "icmp";
+                    case IpProtocols.TCP -> port + "/tcp";
+                    case IpProtocols.UDP -> port == 0 ? "udp" : port + "/udp";
+                    case IpProtocols.ICMP, IpProtocols.ICMPV6 -> "icmp";
                     case ESP -> "esp";
                     case EtherTypes.ARP -> "arp";
                     default -> "protocol " + protocol;

@@ -7,6 +7,7 @@ import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.SavedDeviceChains;
 import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.netlink.nft.FieldValue;
@@ -19,7 +20,6 @@ import io.fastdp.netlink.nft.NftTrace;
 import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,10 +80,10 @@ final class SamplingTable {
         add(
                 NftChain.of(SAMPLE_TCP),
                 List.of(
-                        flag(protocol(ProbePacket.TCP).hasAnyBit(TCP_FLAGS, FieldValue.u8(SYN))),
+                        flag(protocol(IpProtocols.TCP).hasAnyBit(TCP_FLAGS, FieldValue.u8(SYN))),
                         flag(NftRule.builder()),
                         skip));
-        add(NftChain.of(SAMPLE), List.of(protocol(ProbePacket.TCP).goTo(SAMPLE_TCP), flag(NftRule.builder()), skip));
+        add(NftChain.of(SAMPLE), List.of(protocol(IpProtocols.TCP).goTo(SAMPLE_TCP), flag(NftRule.builder()), skip));
         if (traffic.protocol() != 0) {
             add(
                     NftChain.of(PORTS),
@@ -134,12 +134,12 @@ final class SamplingTable {
         add(
                 NftChain.of(TUNNEL),
                 List.of(
-                        flag(protocol(ProbePacket.UDP)
+                        flag(protocol(IpProtocols.UDP)
                                 .isBetween(
                                         PacketField.DESTINATION_PORT,
                                         FieldValue.be16(traffic.meshPort()),
                                         FieldValue.be16(traffic.meshPort() + 1))),
-                        flag(protocol(PacketFlow.ESP))));
+                        flag(protocol(IpProtocols.ESP))));
         add(
                 NftHook.PREROUTING,
                 Iterables.concat(

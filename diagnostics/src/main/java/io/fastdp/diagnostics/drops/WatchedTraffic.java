@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.drops;
 
 import io.fastdp.controller.attach.ContainerDevice;
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpProtocols;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +31,8 @@ record WatchedTraffic(
     /** Whether a packet is one of ESP, VXLAN or sleeve between any hosts. */
     boolean isTunnel(PacketFlow flow) {
         return !flow.involves(addresses())
-                && (flow.protocol() == PacketFlow.ESP
-                        || (flow.protocol() == ProbePacket.UDP
+                && (flow.protocol() == IpProtocols.ESP
+                        || (flow.protocol() == IpProtocols.UDP
                                 && (flow.port() == meshPort || flow.port() == meshPort + 1)));
     }
 }

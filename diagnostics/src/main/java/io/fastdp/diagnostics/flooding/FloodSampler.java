@@ -1,6 +1,6 @@
 package io.fastdp.diagnostics.flooding;
 
-import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
 
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.device.DeviceNames;

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.host;
 
 import io.fastdp.base.socket.SocketTable;
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpProtocols;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -20,7 +20,7 @@ public record BoundSocket(InetAddress address, int port, boolean isConnected, lo
 
     /** Reads the sockets of TCP or UDP in the calling thread's network namespace. */
     public static List<BoundSocket> read(int protocol) throws IOException {
-        boolean isTcp = protocol == ProbePacket.TCP;
+        boolean isTcp = protocol == IpProtocols.TCP;
         return (isTcp ? SocketTable.TCP : SocketTable.UDP)
                 .read(
                         SocketTable.CURRENT,

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.multicast;
 
-import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.net.InetAddresses;
@@ -29,7 +30,6 @@ public record GroupProbe(InetAddress group, long mark) {
     private static final byte[] TEXT = " fastdp multicast probe\n".getBytes(US_ASCII);
     private static final int TAG = Long.BYTES;
     private static final int LENGTH = TAG + Integer.BYTES + TEXT.length;
-    private static final int UDP_HEADER = 8;
     private static final int SNAP_LENGTH = 128;
     private static final int TAP_BYTES = 1 << 20;
 

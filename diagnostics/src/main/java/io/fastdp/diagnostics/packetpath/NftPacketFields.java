@@ -3,9 +3,9 @@ package io.fastdp.diagnostics.packetpath;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.diagnostics.packetpath.NftRegisters.Value;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -69,7 +69,7 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
             case 7 -> name(packet.out());
             case 15 -> Value.of(PacketField.valueOf(packet.version()).octets());
             case 16 ->
-                u8(packet.protocol() == ProbePacket.ICMP ? packet.version().icmp() : packet.protocol());
+                u8(packet.protocol() == IpProtocols.ICMP ? packet.version().icmp() : packet.protocol());
             case 19 -> u8(0); // PACKET_HOST
             case 25 -> u8(0); // no IPsec
             default -> Value.unknown(IFNAMSIZ);
@@ -120,7 +120,7 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
 
     private Value transportHeader() {
         Value header = Value.unknown(20);
-        boolean isIcmp = packet.protocol() == ProbePacket.ICMP || packet.protocol() == ProbePacket.ICMPV6;
+        boolean isIcmp = packet.protocol() == IpProtocols.ICMP || packet.protocol() == IpProtocols.ICMPV6;
         if (isIcmp) {
             int request = isIpv6() ? 128 : 8;
             int reply = isIpv6() ? 129 : 0;
@@ -128,7 +128,7 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
         } else if (packet.port() > 0) {
             fill(header, packet.isReply() ? 0 : 2, be16(packet.port()).octets);
         }
-        if (packet.protocol() == ProbePacket.TCP) {
+        if (packet.protocol() == IpProtocols.TCP) {
             fill(header, 13, (byte) (packet.isReply() ? 0x12 : 0x02)); // SYN-ACK or SYN
         }
         return header;

@@ -3,8 +3,8 @@ package io.fastdp.diagnostics.packetpath;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.netlink.IpAddresses;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -170,7 +170,7 @@ public final class ReachabilityCheck {
     /** Returns the firewall rule that refuses this traffic on every port, if any. */
     private Optional<HostFault> refused(InetAddress from, InetAddress to, String in, String out, boolean isReply) {
         SyntheticPacket packet =
-                new SyntheticPacket(from, to, ProbePacket.TCP, SyntheticPacket.ANY_PORT, in, out, false, own, isReply);
+                new SyntheticPacket(from, to, IpProtocols.TCP, SyntheticPacket.ANY_PORT, in, out, false, own, isReply);
         return filter.flatMap(rules -> isReply ? rules.ofExternalReply(packet) : rules.ofForwarded(packet))
                 .map(refusal -> refusal.toFault(bridge.name()));
     }

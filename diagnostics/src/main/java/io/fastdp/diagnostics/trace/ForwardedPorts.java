@@ -5,9 +5,9 @@ import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.IptablesEvaluator;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public final class ForwardedPorts {
             TracedConnection question = new TracedConnection(
                     asked.source().address().get(),
                     address,
-                    port.group(2).equals("tcp") ? ProbePacket.TCP : ProbePacket.UDP,
+                    port.group(2).equals("tcp") ? IpProtocols.TCP : IpProtocols.UDP,
                     Integer.parseInt(port.group(1)));
             if (ServiceBackends.find(kernel, question, rules, HostResourceNames.DEFAULT_BRIDGE, own)
                     .isPresent()) {

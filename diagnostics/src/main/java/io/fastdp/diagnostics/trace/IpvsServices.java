@@ -5,7 +5,7 @@ import com.google.common.io.BaseEncoding;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.UnsignedInts;
 import com.google.common.primitives.UnsignedLongs;
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpProtocols;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -50,7 +50,7 @@ final class IpvsServices {
     }
 
     static Optional<List<InetSocketAddress>> backends(List<String> table, TracedConnection question) {
-        String protocol = question.protocol() == ProbePacket.TCP ? "TCP" : "UDP";
+        String protocol = question.protocol() == IpProtocols.TCP ? "TCP" : "UDP";
         String wanted = String.format("%s:%04X", hexadecimal(question.destination()), question.port());
         List<InetSocketAddress> found = new ArrayList<>();
         boolean is = false;

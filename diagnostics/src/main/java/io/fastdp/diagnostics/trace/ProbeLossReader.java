@@ -10,8 +10,8 @@ import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.SyntheticPacket;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class ProbeLossReader {
                     && !observed.has(ProbeMatcher.Kind.ANSWER)) {
                 ContainerDevice pod = target.pod().get();
                 pod.call(() -> refusal(pod, context)).ifPresent(atDestination::add);
-                closed = protocol == ProbePacket.ICMP
+                closed = protocol == IpProtocols.ICMP
                         ? closed
                         : ClosedPort.of(target.address(), pod.call(() -> BoundSocket.read(protocol)));
             }

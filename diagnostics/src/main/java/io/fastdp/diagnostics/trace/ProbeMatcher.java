@@ -1,8 +1,12 @@
 package io.fastdp.diagnostics.trace;
 
+import static io.fastdp.netlink.IpProtocols.ESP;
+
 import com.google.common.primitives.Ints;
 import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.netlink.IpAddresses;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.ProbePacket;
@@ -26,7 +30,6 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
     private static final int ETHERNET_TYPE = 12;
     private static final int TAG = 0x8100;
     private static final int TAG_BYTES = 4;
-    private static final int ESP = 50;
 
     private static final int VXLAN_FLAGS = 0x0800;
     private static final int RESET = 0x04;
@@ -65,7 +68,7 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
                 program.any(SocketFilterBuilder.and(ofPeer, SocketFilterBuilder.octet(outer.protocolOffset(), ESP)));
                 program.any(SocketFilterBuilder.and(
                         ofPeer,
-                        SocketFilterBuilder.octet(outer.protocolOffset(), ProbePacket.UDP),
+                        SocketFilterBuilder.octet(outer.protocolOffset(), IpProtocols.UDP),
                         SocketFilterBuilder.half(
                                 outer.headerLength() + (field == outer.sourceOffset() ? 2 : 0), sleevePort)));
             }
@@ -73,12 +76,12 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
         for (int ip : SocketFilterBuilder.innerOffsets(List.of(IpVersion.IPV4, IpVersion.IPV6))) {
             int body = ip + probe.header();
             program.any(
-                    SocketFilterBuilder.octet(ip + IpVersion.of(probe.isIpv6()).protocolOffset(), ProbePacket.UDP),
+                    SocketFilterBuilder.octet(ip + IpVersion.of(probe.isIpv6()).protocolOffset(), IpProtocols.UDP),
                     SocketFilterBuilder.half(body + 2, probe.sourcePort()));
             program.any(SocketFilterBuilder.word(body + 4, probe.mark()));
             program.any(SocketFilterBuilder.word(body + 8, probe.mark()));
             program.any(SocketFilterBuilder.word(body + 8, probe.mark() + 1));
-            int quoted = body + SocketFilterBuilder.DATAGRAM_HEADER + probe.header();
+            int quoted = body + HeaderLengths.UDP_HEADER + probe.header();
             program.any(SocketFilterBuilder.word(quoted + 4, probe.mark()));
             program.any(SocketFilterBuilder.word(quoted + 8, probe.mark()));
         }
@@ -96,7 +99,7 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
 
     private Optional<Found> frame(byte[] octets, int at) {
         int type = half(octets, at + ETHERNET_TYPE);
-        int header = type == TAG ? SocketFilterBuilder.ETHERNET + TAG_BYTES : SocketFilterBuilder.ETHERNET;
+        int header = type == TAG ? HeaderLengths.ETHERNET_HEADER + TAG_BYTES : HeaderLengths.ETHERNET_HEADER;
         type = type == TAG ? half(octets, at + ETHERNET_TYPE + TAG_BYTES) : type;
         return type == EtherTypes.IPV4 || type == EtherTypes.IPV6 ? packet(octets, at + header) : Optional.empty();
     }
@@ -109,14 +112,14 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
         InetAddress receiver = address(octets, ip + version.destinationOffset(), isIpv6);
         int protocol = octets[ip + version.protocolOffset()];
         Optional<Kind> kind = switch (protocol) {
-            case ProbePacket.TCP -> tcp(octets, body);
-            case ProbePacket.UDP -> udp(octets, body);
-            case ProbePacket.ICMP -> icmp(octets, body, ECHO_REQUEST, ECHO_REPLY);
-            case ProbePacket.ICMPV6 -> icmp(octets, body, ECHO_REQUEST_V6, ECHO_REPLY_V6);
+            case IpProtocols.TCP -> tcp(octets, body);
+            case IpProtocols.UDP -> udp(octets, body);
+            case IpProtocols.ICMP -> icmp(octets, body, ECHO_REQUEST, ECHO_REPLY);
+            case IpProtocols.ICMPV6 -> icmp(octets, body, ECHO_REQUEST_V6, ECHO_REPLY_V6);
             default -> Optional.empty();
         };
         if (kind.isPresent()) {
-            boolean hasPort = protocol == ProbePacket.TCP || protocol == ProbePacket.UDP;
+            boolean hasPort = protocol == IpProtocols.TCP || protocol == IpProtocols.UDP;
             int port = hasPort ? half(octets, body + 2) : 0;
             return Optional.of(new Found(kind.get(), sender, new InetSocketAddress(receiver, port)));
         }
@@ -125,7 +128,7 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
 
     private Optional<Found> betweenNodes(
             byte[] octets, int protocol, int body, InetAddress sender, InetAddress receiver) {
-        boolean isUdp = protocol == ProbePacket.UDP;
+        boolean isUdp = protocol == IpProtocols.UDP;
         boolean isFromPeer = peer.filter(sender::equals).isPresent();
         if (peer.isPresent()
                 && (protocol == ESP || (isUdp && half(octets, body + (isFromPeer ? 2 : 0)) == sleevePort))) {
@@ -136,9 +139,9 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
             return Optional.empty();
         }
         // The ports alone do not tell the overlays apart: another node may receive VXLAN on our port of sleeve.
-        int payload = body + SocketFilterBuilder.DATAGRAM_HEADER;
+        int payload = body + HeaderLengths.UDP_HEADER;
         Optional<Found> inVxlan = half(octets, payload) == VXLAN_FLAGS
-                ? frame(octets, payload + SocketFilterBuilder.VXLAN_HEADER)
+                ? frame(octets, payload + HeaderLengths.VXLAN_HEADER)
                 : Optional.empty();
         boolean maybeSleeve = half(octets, body) == sleevePort || half(octets, body + 2) == sleevePort;
         return inVxlan.isEmpty() && maybeSleeve ? frame(octets, payload + SocketFilterBuilder.SLEEVE_HEADER) : inVxlan;
@@ -154,10 +157,10 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
     }
 
     private Optional<Kind> udp(byte[] octets, int at) {
-        if (word(octets, at + SocketFilterBuilder.DATAGRAM_HEADER) == probe.mark()) {
+        if (word(octets, at + HeaderLengths.UDP_HEADER) == probe.mark()) {
             return Optional.of(Kind.THERE);
         }
-        return probe.protocol() == ProbePacket.UDP && half(octets, at + 2) == probe.sourcePort()
+        return probe.protocol() == IpProtocols.UDP && half(octets, at + 2) == probe.sourcePort()
                 ? Optional.of(Kind.ANSWER)
                 : Optional.empty();
     }
@@ -165,12 +168,12 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
     private Optional<Kind> icmp(byte[] octets, int at, int request, int reply) {
         int type = octets[at] & 0xff;
         if (type == request || type == reply) {
-            return word(octets, at + SocketFilterBuilder.DATAGRAM_HEADER) == probe.mark()
+            return word(octets, at + HeaderLengths.UDP_HEADER) == probe.mark()
                     ? Optional.of(type == reply ? Kind.ANSWER : Kind.THERE)
                     : Optional.empty();
         }
         // An ICMP error quotes the packet that caused it.
-        return packet(octets, at + SocketFilterBuilder.DATAGRAM_HEADER)
+        return packet(octets, at + HeaderLengths.UDP_HEADER)
                 .filter(quoted -> quoted.kind() == Kind.THERE)
                 .map(quoted -> Kind.REFUSAL);
     }

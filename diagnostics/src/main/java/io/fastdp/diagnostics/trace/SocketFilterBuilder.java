@@ -1,5 +1,9 @@
 package io.fastdp.diagnostics.trace;
 
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
+import static io.fastdp.netlink.HeaderLengths.VXLAN_HEADER;
+
 import com.google.common.primitives.Ints;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.SocketFilter;
@@ -15,12 +19,9 @@ import java.util.stream.Stream;
  * conditions of at least one group hold. Not thread-safe.
  */
 final class SocketFilterBuilder {
-    /** The header lengths of VXLAN and of unencrypted sleeve, in bytes. */
-    static final int VXLAN_HEADER = 8;
 
+    /** The header length of unencrypted sleeve, in bytes. */
     static final int SLEEVE_HEADER = 6 + 14;
-    static final int DATAGRAM_HEADER = 8;
-    static final int ETHERNET = 14;
 
     /**
      * Returns the possible offsets from the outer to the inner IP header: without encapsulation, in VXLAN and in
@@ -33,7 +34,8 @@ final class SocketFilterBuilder {
                         Stream.of(0),
                         outer.stream()
                                 .flatMap(version -> Stream.of(VXLAN_HEADER, SLEEVE_HEADER)
-                                        .map(overlay -> version.headerLength() + DATAGRAM_HEADER + overlay + ETHERNET)))
+                                        .map(overlay ->
+                                                version.headerLength() + UDP_HEADER + overlay + ETHERNET_HEADER)))
                 .toList();
     }
 

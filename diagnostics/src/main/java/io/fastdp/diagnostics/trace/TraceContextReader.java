@@ -11,9 +11,9 @@ import io.fastdp.diagnostics.trace.EndpointResolver.Endpoint;
 import io.fastdp.diagnostics.trace.TraceContext.Host;
 import io.fastdp.diagnostics.trace.TraceContext.Source;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -184,7 +184,7 @@ final class TraceContextReader implements Closeable {
             Optional<InetSocketAddress> chosen)
             throws IOException {
         InetSocketAddress requested = new InetSocketAddress(question.destination(), question.port());
-        boolean mayBeService = destination.pod().isEmpty() && question.protocol() != ProbePacket.ICMP;
+        boolean mayBeService = destination.pod().isEmpty() && question.protocol() != IpProtocols.ICMP;
         Optional<ServiceBackends> service = mayBeService
                 ? ServiceBackends.find(
                         host.kernel(), question, rules.iptables(), source.pod().isPresent() ? host.bridge() : "", own)

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.net.InetAddress;
 
 /**
@@ -19,7 +19,7 @@ public record TracedConnection(InetAddress source, InetAddress destination, int 
     }
 
     String portText(int other) {
-        return protocol == ProbePacket.ICMP ? "icmp" : other + (protocol == ProbePacket.TCP ? "/tcp" : "/udp");
+        return protocol == IpProtocols.ICMP ? "icmp" : other + (protocol == IpProtocols.TCP ? "/tcp" : "/udp");
     }
 
     IpVersion version() {
@@ -28,6 +28,6 @@ public record TracedConnection(InetAddress source, InetAddress destination, int 
 
     /** Returns whether every reachable destination replies. An application need not reply to UDP. */
     boolean expectsReply() {
-        return protocol != ProbePacket.UDP;
+        return protocol != IpProtocols.UDP;
     }
 }

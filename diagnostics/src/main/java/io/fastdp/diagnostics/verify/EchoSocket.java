@@ -1,5 +1,9 @@
 package io.fastdp.diagnostics.verify;
 
+import static io.fastdp.netlink.HeaderLengths.IPV4_HEADER;
+import static io.fastdp.netlink.HeaderLengths.IPV6_HEADER;
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
+
 import com.google.common.net.InetAddresses;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkCalls;
@@ -31,9 +35,9 @@ final class EchoSocket implements Closeable {
     private static final int PORT = 6799;
 
     /** IP and UDP headers. */
-    private static final int IPV4_HEADERS = 28;
+    private static final int IPV4_HEADERS = IPV4_HEADER + UDP_HEADER;
 
-    private static final int IPV6_HEADERS = 48;
+    private static final int IPV6_HEADERS = IPV6_HEADER + UDP_HEADER;
 
     private static final int RUN = 0;
     private static final int KIND = 8;

@@ -6,6 +6,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.loss.LossCause;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftTrace;
@@ -47,7 +48,7 @@ class TraceTallyTest {
 
     private static Optional<NftTrace.Packet> datagram(String from, String to, int port) {
         ByteBuffer octets = ByteBuffer.wrap(
-                new ProbePacket(InetAddresses.forString(from), InetAddresses.forString(to), ProbePacket.UDP, 1, port, 0)
+                new ProbePacket(InetAddresses.forString(from), InetAddresses.forString(to), IpProtocols.UDP, 1, port, 0)
                         .octets());
         return Optional.of(new NftTrace.Packet(
                 OptionalInt.empty(), octets, octets.slice(20, 8), Optional.empty(), Optional.empty()));

@@ -7,11 +7,11 @@ import io.fastdp.base.process.HostProgram;
 import io.fastdp.base.process.HostProgram.Result;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public class PacketFilterKernelTest {
     private static final SyntheticPacket PACKET = new SyntheticPacket(
             InetAddresses.forString("10.32.0.2"),
             InetAddresses.forString("192.0.2.9"),
-            ProbePacket.TCP,
+            IpProtocols.TCP,
             443,
             "weave",
             "lo",
@@ -59,7 +59,7 @@ public class PacketFilterKernelTest {
     private static boolean isTranslated(String program, String rules) throws IOException {
         InetAddress own = InetAddresses.forString("172.17.0.11");
         SyntheticPacket vxlan = new SyntheticPacket(
-                own, InetAddresses.forString("172.17.0.12"), ProbePacket.UDP, 6784, "", "lo", false, Set.of(own));
+                own, InetAddresses.forString("172.17.0.12"), IpProtocols.UDP, 6784, "", "lo", false, Set.of(own));
         return ask(program, rules, filter -> filter.natRule(vxlan)).isPresent();
     }
 
@@ -169,7 +169,7 @@ public class PacketFilterKernelTest {
         SyntheticPacket answer = new SyntheticPacket(
                 /* source= */ PACKET.destination(),
                 /* destination= */ PACKET.source(),
-                ProbePacket.TCP,
+                IpProtocols.TCP,
                 443,
                 "lo",
                 "weave",

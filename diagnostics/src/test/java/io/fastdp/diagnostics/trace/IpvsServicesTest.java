@@ -3,7 +3,7 @@ package io.fastdp.diagnostics.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpProtocols;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -34,27 +34,27 @@ class IpvsServicesTest {
 
     @Test
     void serviceLeadsToItsServersOfThatProtocol() {
-        assertThat(backends("10.96.0.1", ProbePacket.TCP, 80))
+        assertThat(backends("10.96.0.1", IpProtocols.TCP, 80))
                 .contains(List.of(new InetSocketAddress("10.32.0.3", 8080), new InetSocketAddress("10.32.0.2", 8080)));
-        assertThat(backends("10.96.0.1", ProbePacket.UDP, 80))
+        assertThat(backends("10.96.0.1", IpProtocols.UDP, 80))
                 .contains(List.of(new InetSocketAddress("10.32.0.4", 8080)));
     }
 
     @Test
     void serviceOfIpv6HasServersOfIpv6() {
         TracedConnection question = new TracedConnection(
-                InetAddresses.forString("fd00:32::1"), InetAddresses.forString("fd00:96::1"), ProbePacket.TCP, 80);
+                InetAddresses.forString("fd00:32::1"), InetAddresses.forString("fd00:96::1"), IpProtocols.TCP, 80);
 
         assertThat(IpvsServices.backends(TABLE, question)).contains(List.of(new InetSocketAddress("fd00:32::2", 8080)));
     }
 
     @Test
     void otherPortIsNoService() {
-        assertThat(backends("10.96.0.1", ProbePacket.TCP, 81)).isEmpty();
+        assertThat(backends("10.96.0.1", IpProtocols.TCP, 81)).isEmpty();
     }
 
     @Test
     void serviceMayHaveNoServers() {
-        assertThat(backends("10.96.0.2", ProbePacket.TCP, 80)).contains(List.of());
+        assertThat(backends("10.96.0.2", IpProtocols.TCP, 80)).contains(List.of());
     }
 }

@@ -21,8 +21,8 @@ import io.fastdp.diagnostics.trace.TraceContext.Policies;
 import io.fastdp.diagnostics.trace.TraceContext.Source;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.MacAddress;
-import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkDetails;
 import io.fastdp.netlink.route.LinkIndex;
@@ -111,7 +111,7 @@ class PredictedPathTest {
     private TraceContext context() {
         Optional<ContainerDevice> target = destination.equals(NEAR) ? Optional.of(db) : Optional.empty();
         return new TraceContext(
-                new TracedConnection(WEB, destination, ProbePacket.TCP, 80),
+                new TracedConnection(WEB, destination, IpProtocols.TCP, 80),
                 new Source("shop/web", Optional.of(web), first),
                 new Target(new InetSocketAddress(destination, 80), "shop/db", "", "", List.of(), target, back),
                 List.of(web, db),

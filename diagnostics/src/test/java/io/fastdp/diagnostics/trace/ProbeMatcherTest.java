@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Kind;
 import io.fastdp.mesh.testing.Fuzzing;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -69,7 +70,7 @@ class ProbeMatcherTest {
                 .putShort(8, (short) (port == VXLAN ? 0x0800 : 0))
                 .put(8 + header, frame)
                 .array();
-        return frame(packet(from, to, ProbePacket.UDP, body));
+        return frame(packet(from, to, IpProtocols.UDP, body));
     }
 
     private static Optional<Kind> kind(int protocol, byte[] frame) {
@@ -79,7 +80,7 @@ class ProbeMatcherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {ProbePacket.ICMP, ProbePacket.TCP, ProbePacket.UDP})
+    @ValueSource(ints = {IpProtocols.ICMP, IpProtocols.TCP, IpProtocols.UDP})
     void packetIsFoundAsItIsAndInBothOverlays(int protocol) {
         byte[] frame = frame(probe(protocol).octets());
 
@@ -89,7 +90,7 @@ class ProbeMatcherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {ProbePacket.ICMP, ProbePacket.TCP, ProbePacket.UDP})
+    @ValueSource(ints = {IpProtocols.ICMP, IpProtocols.TCP, IpProtocols.UDP})
     void packetOfIpv6IsFoundAsItIsAndInBothOverlays(int protocol) {
         byte[] packet = probeOfIpv6(protocol).octets();
         byte[] frame =
@@ -101,16 +102,16 @@ class ProbeMatcherTest {
                 .containsOnly(new ProbeMatcher.Found(
                         Kind.THERE,
                         InetAddresses.forString("fd00::1"),
-                        new InetSocketAddress("fd00::2", protocol == ProbePacket.ICMP ? 0 : 80)));
+                        new InetSocketAddress("fd00::2", protocol == IpProtocols.ICMP ? 0 : 80)));
     }
 
     @Test
     void icmpv6ErrorIsARefusal() {
-        ProbePacket probe = probeOfIpv6(ProbePacket.TCP);
+        ProbePacket probe = probeOfIpv6(IpProtocols.TCP);
         byte[] complaint = ByteBuffer.allocate(14 + 48 + 60)
                 .putShort(12, (short) 0x86dd)
                 .put(14, (byte) 0x60)
-                .put(14 + 6, (byte) ProbePacket.ICMPV6)
+                .put(14 + 6, (byte) IpProtocols.ICMPV6)
                 .put(14 + 40, (byte) 1)
                 .put(14 + 48, probe.octets())
                 .array();
@@ -123,9 +124,9 @@ class ProbeMatcherTest {
 
     @Test
     void packetWithAnotherMarkIsIgnored() {
-        ProbePacket other = new ProbePacket(SOURCE, DESTINATION, ProbePacket.TCP, SOURCE_PORT, 80, MARK + 5);
+        ProbePacket other = new ProbePacket(SOURCE, DESTINATION, IpProtocols.TCP, SOURCE_PORT, 80, MARK + 5);
 
-        assertThat(kind(ProbePacket.TCP, frame(other.octets()))).isEmpty();
+        assertThat(kind(IpProtocols.TCP, frame(other.octets()))).isEmpty();
     }
 
     @Test
@@ -134,33 +135,33 @@ class ProbeMatcherTest {
         ByteBuffer reset = ByteBuffer.allocate(20).putInt(8, MARK + 1).put(13, (byte) 0x14);
         byte[] complaint = ByteBuffer.allocate(8 + 48)
                 .put((byte) 3)
-                .put(8, probe(ProbePacket.TCP).octets())
+                .put(8, probe(IpProtocols.TCP).octets())
                 .array();
 
-        assertThat(kind(ProbePacket.TCP, frame(packet(DESTINATION, SOURCE, ProbePacket.TCP, accepted.array()))))
+        assertThat(kind(IpProtocols.TCP, frame(packet(DESTINATION, SOURCE, IpProtocols.TCP, accepted.array()))))
                 .contains(Kind.ANSWER);
-        assertThat(kind(ProbePacket.TCP, frame(packet(DESTINATION, SOURCE, ProbePacket.TCP, reset.array()))))
+        assertThat(kind(IpProtocols.TCP, frame(packet(DESTINATION, SOURCE, IpProtocols.TCP, reset.array()))))
                 .contains(Kind.REFUSAL);
-        assertThat(kind(ProbePacket.TCP, frame(packet(HERE, SOURCE, ProbePacket.ICMP, complaint))))
+        assertThat(kind(IpProtocols.TCP, frame(packet(HERE, SOURCE, IpProtocols.ICMP, complaint))))
                 .contains(Kind.REFUSAL);
     }
 
     @Test
     void encryptedFramesAreCountedByTheirDirectionOnly() {
-        ProbeMatcher matcher = new ProbeMatcher(probe(ProbePacket.TCP), Optional.of(THERE), SLEEVE);
+        ProbeMatcher matcher = new ProbeMatcher(probe(IpProtocols.TCP), Optional.of(THERE), SLEEVE);
 
         assertThat(matcher.find(frame(packet(HERE, THERE, ESP, new byte[60]))).map(ProbeMatcher.Found::kind))
                 .contains(Kind.SEALED);
         assertThat(matcher.find(frame(packet(THERE, HERE, ESP, new byte[60]))).map(ProbeMatcher.Found::kind))
                 .contains(Kind.UNSEALED);
-        assertThat(kind(ProbePacket.TCP, frame(packet(HERE, THERE, ESP, new byte[60]))))
+        assertThat(kind(IpProtocols.TCP, frame(packet(HERE, THERE, ESP, new byte[60]))))
                 .isEmpty();
     }
 
     @Test
     void anyFrameIsRead() {
-        ProbeMatcher matcher = new ProbeMatcher(probe(ProbePacket.UDP), Optional.of(THERE), SLEEVE);
-        byte[] frame = frame(probe(ProbePacket.UDP).octets());
+        ProbeMatcher matcher = new ProbeMatcher(probe(IpProtocols.UDP), Optional.of(THERE), SLEEVE);
+        byte[] frame = frame(probe(IpProtocols.UDP).octets());
 
         int read = Fuzzing.run(
                 1,
@@ -174,13 +175,13 @@ class ProbeMatcherTest {
     @Test
     void sleeveIsRecognisedByTheLocalPortWhateverThePeerUses() {
         byte[] sent =
-                carried(HERE, THERE, SLEEVE, 20, frame(probe(ProbePacket.TCP).octets()));
+                carried(HERE, THERE, SLEEVE, 20, frame(probe(IpProtocols.TCP).octets()));
         ByteBuffer.wrap(sent).putShort(14 + 20 + 2, (short) 40_000);
         byte[] received = carried(THERE, HERE, SLEEVE, 20, new byte[60]);
         ByteBuffer.wrap(received).putShort(14 + 20, (short) 40_000);
-        ProbeMatcher encrypted = new ProbeMatcher(probe(ProbePacket.TCP), Optional.of(THERE), SLEEVE);
+        ProbeMatcher encrypted = new ProbeMatcher(probe(IpProtocols.TCP), Optional.of(THERE), SLEEVE);
 
-        assertThat(kind(ProbePacket.TCP, sent)).contains(Kind.THERE);
+        assertThat(kind(IpProtocols.TCP, sent)).contains(Kind.THERE);
         assertThat(encrypted.find(sent).map(ProbeMatcher.Found::kind)).contains(Kind.SEALED);
         assertThat(encrypted.find(received).map(ProbeMatcher.Found::kind)).contains(Kind.UNSEALED);
     }
@@ -188,9 +189,9 @@ class ProbeMatcherTest {
     @Test
     void vxlanToAPeerIsRecognisedOnOurPortOfSleeve() {
         byte[] sent =
-                carried(HERE, THERE, VXLAN, 8, frame(probe(ProbePacket.TCP).octets()));
+                carried(HERE, THERE, VXLAN, 8, frame(probe(IpProtocols.TCP).octets()));
         ByteBuffer.wrap(sent).putShort(14 + 20 + 2, (short) SLEEVE);
 
-        assertThat(kind(ProbePacket.TCP, sent)).contains(Kind.THERE);
+        assertThat(kind(IpProtocols.TCP, sent)).contains(Kind.THERE);
     }
 }

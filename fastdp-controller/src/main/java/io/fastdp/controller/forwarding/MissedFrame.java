@@ -1,6 +1,6 @@
 package io.fastdp.controller.forwarding;
 
-import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
 
 import io.fastdp.controller.forwarding.learning.FrameKind;
 import io.fastdp.netlink.MacAddress;

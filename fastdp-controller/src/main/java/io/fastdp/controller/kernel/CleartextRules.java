@@ -1,5 +1,7 @@
 package io.fastdp.controller.kernel;
 
+import static io.fastdp.netlink.HeaderLengths.ICMP_HEADER;
+import static io.fastdp.netlink.IpProtocols.UDP;
 import static io.fastdp.netlink.nft.FieldValue.address;
 import static io.fastdp.netlink.nft.FieldValue.be16;
 import static io.fastdp.netlink.nft.FieldValue.u8;
@@ -9,6 +11,7 @@ import io.fastdp.controller.forwarding.plan.CleartextGuardPlan;
 import io.fastdp.controller.kernel.EspTranslations.Translation;
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -60,8 +63,6 @@ final class CleartextRules {
     private static final String REFUSED = "refused";
     private static final String SENDERS = "senders";
     private static final String FORGED = "forged";
-    private static final int UDP = 17;
-    private static final int ICMP_HEADER = 8;
 
     /** The SPI, the sequence number, and the initialisation vector of AES-GCM. */
     private static final int ESP_HEADER = 16;
@@ -186,7 +187,7 @@ final class CleartextRules {
             }
             for (int type : errorTypes()) {
                 icmp.add(quotingVxlan(type, UDP, 0, port));
-                icmp.add(quotingVxlan(type, EspTranslations.ESP, ESP_HEADER, port));
+                icmp.add(quotingVxlan(type, IpProtocols.ESP, ESP_HEADER, port));
             }
         }
         return new TableContent()
@@ -259,7 +260,7 @@ final class CleartextRules {
                 rules.add(ofSource ? rule.keepSource(version) : rule.keepDestination(version));
             }
         }
-        NftRule.Builder esp = protocol(EspTranslations.ESP);
+        NftRule.Builder esp = protocol(IpProtocols.ESP);
         rules.add(
                 ofSource ? esp.sourceFrom(sources.name(), version) : esp.destinationFrom(destinations.name(), version));
         return rules;

@@ -1,5 +1,9 @@
 package io.fastdp.controller.kernel;
 
+import static io.fastdp.netlink.IpProtocols.ESP;
+import static io.fastdp.netlink.IpProtocols.TCP;
+import static io.fastdp.netlink.IpProtocols.UDP;
+
 import io.fastdp.controller.forwarding.plan.CleartextGuardPlan.MeshSocket;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan.Hosts;
 import io.fastdp.netlink.NetlinkException;
@@ -27,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * host has gained or lost since. Confined to one thread; blocks on the kernel.
  */
 final class EspTranslations implements AutoCloseable {
-    static final int ESP = 50;
-    private static final int TCP = 6;
-    private static final int UDP = 17;
 
     /**
      * The two ends of a path, before and after this host's NAT. Without NAT, they are equal.

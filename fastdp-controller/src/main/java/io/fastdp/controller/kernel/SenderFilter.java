@@ -1,5 +1,7 @@
 package io.fastdp.controller.kernel;
 
+import static io.fastdp.netlink.IpProtocols.UDP;
+
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
 import io.fastdp.firewall.table.AgentTable;
@@ -50,7 +52,6 @@ final class SenderFilter implements AutoCloseable {
 
     private static final String NEIGHBOURS = "neighbours";
     private static final String REFUSED = "refused";
-    private static final int UDP = 17;
     private static final int OFFSET_BITS = 0xfff8; // RFC 8200, section 4.5
     private static final Logger LOG = LoggerFactory.getLogger(SenderFilter.class);
 

@@ -1,5 +1,7 @@
 package io.fastdp.controller.membership;
 
+import static io.fastdp.netlink.IpProtocols.UDP;
+
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.conntrack.ConnectionFilter;
@@ -21,7 +23,6 @@ import org.slf4j.LoggerFactory;
  * peers. It exchanges sleeve's heartbeats with every neighbour, however, and conntrack remembers those for two minutes.
  */
 public final class WeaveNetNeighbours {
-    private static final int UDP = 17;
     private static final Logger LOG = LoggerFactory.getLogger(WeaveNetNeighbours.class);
 
     private WeaveNetNeighbours() {}

@@ -1,5 +1,7 @@
 package io.fastdp.controller.neighbour;
 
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MacAddress;
@@ -19,17 +21,16 @@ import java.util.Optional;
 record AddressAnnouncement(InetAddress address, MacAddress sender, boolean announces, int length) {
     private static final int SENDER = 6;
     private static final int ETHER_TYPE = 12;
-    private static final int ETHERNET = 14;
 
-    private static final int ARP_FRAME = ETHERNET + 28;
-    private static final int ARP_SENDER = ETHERNET + 14;
-    private static final int ARP_TARGET = ETHERNET + 24;
+    private static final int ARP_FRAME = ETHERNET_HEADER + 28;
+    private static final int ARP_SENDER = ETHERNET_HEADER + 14;
+    private static final int ARP_TARGET = ETHERNET_HEADER + 24;
     /** Ethernet and IPv4, with addresses of 6 and 4 octets. */
     private static final byte[] ARP_KIND = {0, 1, 8, 0, 6, 4};
 
-    private static final int IPV6_LENGTH = ETHERNET + 4;
-    private static final int IPV6_SOURCE = ETHERNET + 8;
-    private static final int ICMPV6 = ETHERNET + 40;
+    private static final int IPV6_LENGTH = ETHERNET_HEADER + 4;
+    private static final int IPV6_SOURCE = ETHERNET_HEADER + 8;
+    private static final int ICMPV6 = ETHERNET_HEADER + 40;
     private static final int FLAGS = ICMPV6 + 4;
     private static final int TARGET = ICMPV6 + 8;
     private static final int DISCOVERY_FRAME = TARGET + 16;
@@ -49,7 +50,7 @@ record AddressAnnouncement(InetAddress address, MacAddress sender, boolean annou
         byte[] sender = Arrays.copyOfRange(frame, ARP_SENDER, ARP_SENDER + 4);
         byte[] target = Arrays.copyOfRange(frame, ARP_TARGET, ARP_TARGET + 4);
         boolean probes = isZero(sender);
-        if (!Arrays.equals(frame, ETHERNET, ETHERNET + ARP_KIND.length, ARP_KIND, 0, ARP_KIND.length)
+        if (!Arrays.equals(frame, ETHERNET_HEADER, ETHERNET_HEADER + ARP_KIND.length, ARP_KIND, 0, ARP_KIND.length)
                 || !(probes || Arrays.equals(sender, target))) {
             return Optional.empty();
         }

@@ -1,5 +1,7 @@
 package io.fastdp.controller.subnets;
 
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+import static io.fastdp.netlink.IpProtocols.IGMP;
 import static io.fastdp.netlink.nft.PacketField.DESTINATION_MAC;
 import static io.fastdp.netlink.nft.PacketField.INCOMING_LINK;
 import static io.fastdp.netlink.nft.PacketField.OUTGOING_LINK;
@@ -57,8 +59,6 @@ final class SubnetRules {
     private static final PacketField FIRST_OCTET = PacketField.link(0, 1);
     private static final FieldValue GROUP_BIT = FieldValue.u8(1);
     private static final int ARP = 0x0806;
-    private static final int IGMP = 2;
-    private static final int ICMPV6 = 58;
 
     /** MLD's reports and done message, and neighbour solicitations and advertisements. */
     private static final List<Integer> ANNOUNCEMENTS = List.of(131, 132, 143, 135, 136);

@@ -1,5 +1,6 @@
 package io.fastdp.ebpf;
 
+import static io.fastdp.netlink.IpProtocols.TCP;
 import static io.fastdp.netlink.nft.FieldValue.u32;
 import static io.fastdp.netlink.nft.FieldValue.u8;
 import static io.fastdp.netlink.nft.PacketField.CONNECTION_STATE;
@@ -43,7 +44,6 @@ final class MarkRules {
     /** {@code IPS_SEQ_ADJUST} and {@code IPS_HELPER}: conntrack must see every packet of such a connection. */
     private static final int INSPECTED = 1 << 6 | 1 << 13;
 
-    private static final int TCP = 6;
     private static final int RST = 4;
     private static final FieldValue DNS_PORT = FieldValue.be16(53);
     private static final PacketField TCP_NUMBERS = PacketField.transport(4, 8);

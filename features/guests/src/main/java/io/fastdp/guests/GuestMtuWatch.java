@@ -1,5 +1,6 @@
 package io.fastdp.guests;
 
+import static io.fastdp.netlink.IpProtocols.TCP;
 import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
 
 import com.google.common.net.InetAddresses;
@@ -57,7 +58,6 @@ public final class GuestMtuWatch implements Closeable {
     private static final String CAUSE = "guest MTU";
     private static final Path DRIVERS = Path.of("/sys/class/misc");
 
-    private static final int TCP = 6;
     private static final int SYN = 2;
     private static final int HEADERS = 40;
     private static final PacketField TTL = PacketField.network(8, 1);

@@ -1,5 +1,7 @@
 package io.fastdp.policy;
 
+import static io.fastdp.netlink.IpProtocols.TCP;
+
 import io.fastdp.firewall.table.PacketChannel;
 import io.fastdp.firewall.table.PolicyDropChains;
 import io.fastdp.netlink.IpVersion;
@@ -48,8 +50,6 @@ import java.util.Set;
  * </pre>
  */
 record FilterChains(CompilerSettings settings) {
-    static final int ICMPV6 = 58;
-    static final int TCP = 6;
     private static final int TCP_SYN = 2;
     private static final int TCP_ACK = 16;
 

@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.table.Chain;
 import io.fastdp.policy.table.Field;
@@ -31,7 +32,7 @@ final class NeighbourDiscovery {
     private static final int LINK_LOCAL_GROUP = 0xff02;
     private static final int LINK_LOCAL_UNICAST = 0xfe80;
 
-    private static final Match IS_ICMP = Match.is(Field.PROTOCOL, FilterChains.ICMPV6);
+    private static final Match IS_ICMP = Match.is(Field.PROTOCOL, IpProtocols.ICMPV6);
 
     private NeighbourDiscovery() {}
 

@@ -5,6 +5,7 @@ import static io.fastdp.policy.model.Trees.tree;
 import static io.fastdp.policy.testing.StateFeeder.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
@@ -154,7 +155,7 @@ class AntiSpoofingTableTest {
         Packet packet = frame(from, source, destination).with(Field.OUTGOING_LINK, to);
 
         assertThat(passes(true, NftHook.FORWARD, packet)).isEqualTo(passes);
-        packet.with(Field.PROTOCOL, FilterChains.ICMPV6)
+        packet.with(Field.PROTOCOL, IpProtocols.ICMPV6)
                 .with(Field.ICMPV6_TYPE, 135)
                 .with(Field.HOP_LIMIT, 255);
         assertThat(passes(true, NftHook.FORWARD, packet))

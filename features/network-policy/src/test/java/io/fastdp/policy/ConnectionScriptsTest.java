@@ -3,6 +3,7 @@ package io.fastdp.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.policy.Nodes.Ends;
 import io.fastdp.policy.VectorCasesTest.Case;
 import io.fastdp.policy.VectorCasesTest.Scene;
@@ -94,7 +95,7 @@ class ConnectionScriptsTest {
     /** Sends one packet; connection tracking adds a new connection if it passes. */
     private static boolean passes(Scene scene, Connection connection, Set<AttemptedConnection> tracked, boolean opens) {
         // Each TCP connection has a port of its own at the client; with UDP the same one may be used again.
-        boolean known = (!opens || connection.flow().protocol() != FilterChains.TCP)
+        boolean known = (!opens || connection.flow().protocol() != IpProtocols.TCP)
                 && (tracked.contains(connection.flow())
                         || tracked.stream().anyMatch(flow -> isReply(connection.flow(), flow)));
         boolean passes = scene.nodes

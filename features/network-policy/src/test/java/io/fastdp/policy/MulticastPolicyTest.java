@@ -9,6 +9,7 @@ import static io.fastdp.policy.testing.StateFeeder.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.policy.PolicyState.Kind;
@@ -141,7 +142,7 @@ class MulticastPolicyTest {
     void isolatedPodSendsOnlyThoseControlMessagesThatStayOnTheLink(String to, int type, int hops, boolean passes) {
         isolate(BOTH);
         Packet message = packet(EGRESS, to, to.startsWith("ff") ? GROUP_MAC : UNICAST_MAC)
-                .with(Field.PROTOCOL, FilterChains.ICMPV6)
+                .with(Field.PROTOCOL, IpProtocols.ICMPV6)
                 .with(Field.ICMPV6_TYPE, type)
                 .with(Field.HOP_LIMIT, hops);
 
@@ -152,7 +153,7 @@ class MulticastPolicyTest {
     void nodeDoesNotRouteNeighbourDiscoveryOfOtherNodesPods() {
         isolate(BOTH);
         Packet routed = packet(INGRESS, "2001:db8::1", UNICAST_MAC)
-                .with(Field.PROTOCOL, FilterChains.ICMPV6)
+                .with(Field.PROTOCOL, IpProtocols.ICMPV6)
                 .with(Field.ICMPV6_TYPE, 135)
                 .with(Field.HOP_LIMIT, 254);
 

@@ -2,6 +2,7 @@ package io.fastdp.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
@@ -105,7 +106,7 @@ final class Nodes {
                 .with(Field.SOURCE_PORT, from)
                 .with(Field.CONNECTION_STATE, connectionState)
                 .with(Field.SOURCE_TYPE, RTN_UNICAST);
-        if (flow.protocol() == FilterChains.TCP) {
+        if (flow.protocol() == IpProtocols.TCP) {
             packet.with(Field.TCP_FLAGS, syn ? TCP_SYN : 16);
         }
         if (ends.sourceNode().equals(ends.destinationNode()) && ends.fromPod() != ends.toPod()) {
@@ -160,7 +161,7 @@ final class Nodes {
                 .with(Field.IPV4_SERVICE, 0)
                 .with(Field.PROTOCOL, flow.protocol())
                 .with(Field.DESTINATION_PORT, flow.port());
-        if (flow.protocol() == FilterChains.ICMPV6) {
+        if (flow.protocol() == IpProtocols.ICMPV6) {
             packet.with(Field.ICMPV6_TYPE, 128);
         }
         return packet;

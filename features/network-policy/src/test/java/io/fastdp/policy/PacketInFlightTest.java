@@ -2,6 +2,7 @@ package io.fastdp.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.policy.PolicyState.Kind;
@@ -157,7 +158,7 @@ class PacketInFlightTest {
         return new AttemptedConnection(
                 Nodes.address(egress ? local : remote),
                 Nodes.address(egress ? remote : local),
-                random.nextBoolean() ? FilterChains.TCP : UDP,
+                random.nextBoolean() ? IpProtocols.TCP : UDP,
                 objects.port());
     }
 

@@ -1,5 +1,8 @@
 package io.fastdp.firewall.nftables;
 
+import static io.fastdp.netlink.IpProtocols.TCP;
+import static io.fastdp.netlink.IpProtocols.UDP;
+
 import com.google.common.primitives.Ints;
 import io.fastdp.firewall.backend.FilterMatch;
 import io.fastdp.firewall.backend.FilterMatch.Protocol;
@@ -41,9 +44,6 @@ final class NftablesEncoder {
     static final TableName TABLE = AgentTable.HOST_RULES.in(NftFamily.IP);
     static final NftSet OWNED =
             NftSet.of(HostRules.OWNED, FieldType.IPV4_ADDRESS).ofRanges();
-
-    private static final int IPPROTO_TCP = 6;
-    private static final int IPPROTO_UDP = 17;
 
     private NftablesEncoder() {}
 
@@ -103,7 +103,7 @@ final class NftablesEncoder {
                     ? rule.source(network.network(), network.is())
                     : rule.destination(network.network(), network.is());
         } else if (match instanceof FilterMatch.Port port) {
-            return rule.destinationPort(port.protocol() == Protocol.TCP ? IPPROTO_TCP : IPPROTO_UDP, port.port());
+            return rule.destinationPort(port.protocol() == Protocol.TCP ? TCP : UDP, port.port());
         } else if (match instanceof FilterMatch.NonLocalSource) {
             return rule.sourceIsNotLocal();
         } else if (match instanceof FilterMatch.Conntrack conntrack) {

@@ -1,5 +1,8 @@
 package io.fastdp.netlink.conntrack;
 
+import static io.fastdp.netlink.IpProtocols.ICMP;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.MalformedMessageException;
@@ -22,8 +25,6 @@ final class ConntrackCodec {
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
     private static final int IPV4_BYTES = 4;
-    private static final int ICMP = 1;
-    private static final int ICMPV6 = 58;
 
     private static final int CTA_TUPLE_ORIG = 1;
     private static final int CTA_TUPLE_REPLY = 2;

@@ -1,5 +1,12 @@
 package io.fastdp.netlink.packet;
 
+import static io.fastdp.netlink.HeaderLengths.IPV4_HEADER;
+import static io.fastdp.netlink.HeaderLengths.IPV6_HEADER;
+import static io.fastdp.netlink.HeaderLengths.TCP_HEADER;
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
+import static io.fastdp.netlink.IpProtocols.TCP;
+import static io.fastdp.netlink.IpProtocols.UDP;
+
 import io.fastdp.netlink.EtherTypes;
 import java.nio.ByteBuffer;
 
@@ -9,29 +16,23 @@ import java.nio.ByteBuffer;
  * reusable and not thread-safe.
  */
 public final class FrameCutter {
-    private static final int TCP_PROTOCOL = 6;
-    private static final int UDP_PROTOCOL = 17;
     private static final int ETHER_TYPE = 12;
     private static final int TAG_BYTES = 4;
     private static final int C_TAG = 0x8100;
     private static final int S_TAG = 0x88a8;
-    private static final int IPV4_BYTES = 20;
     private static final int IPV4_ID = 4;
     private static final int IPV4_PROTOCOL = 9;
     private static final int IPV4_CHECKSUM = 10;
     private static final int IPV4_ADDRESSES = 12;
-    private static final int IPV6_BYTES = 40;
     private static final int IPV6_LENGTH = 4;
     private static final int IPV6_PROTOCOL = 6;
     private static final int IPV6_ADDRESSES = 8;
-    private static final int TCP_BYTES = 20;
     private static final int TCP_SEQUENCE = 4;
     private static final int TCP_DATA_OFFSET = 12;
     private static final int TCP_FLAGS = 13;
     private static final int TCP_CHECKSUM = 16;
     private static final int FIN_PSH = 0x09;
     private static final int CWR = 0x80;
-    private static final int UDP_BYTES = 8;
     private static final int UDP_LENGTH = 4;
     private static final int UDP_CHECKSUM = 6;
 
@@ -85,11 +86,11 @@ public final class FrameCutter {
         if (segment == 0 || !findNetwork(headerBytes) || !isDirectlyInside()) {
             return false;
         }
-        int least = tcp ? TCP_BYTES : UDP_BYTES;
+        int least = tcp ? TCP_HEADER : UDP_HEADER;
         if (transport + least > headerBytes) {
             return false;
         }
-        int transportBytes = tcp ? (header[transport + TCP_DATA_OFFSET] & 0xf0) >> 2 : UDP_BYTES;
+        int transportBytes = tcp ? (header[transport + TCP_DATA_OFFSET] & 0xf0) >> 2 : UDP_HEADER;
         data = transport + transportBytes;
         dataBytes = data > headerBytes ? 0 : length - data;
         remember();
@@ -104,7 +105,7 @@ public final class FrameCutter {
                 network = at + Short.BYTES;
                 version4 = etherType == EtherTypes.IPV4;
                 return (version4 || etherType == EtherTypes.IPV6)
-                        && network + (version4 ? IPV4_BYTES : IPV6_BYTES) <= Math.min(transport, length);
+                        && network + (version4 ? IPV4_HEADER : IPV6_HEADER) <= Math.min(transport, length);
             }
             at += TAG_BYTES;
         }
@@ -113,9 +114,9 @@ public final class FrameCutter {
 
     /** Whether the transport header directly follows the network header: other frames cannot be split here. */
     private boolean isDirectlyInside() {
-        int headerBytes = version4 ? (header[network] & 0x0f) * Integer.BYTES : IPV6_BYTES;
+        int headerBytes = version4 ? (header[network] & 0x0f) * Integer.BYTES : IPV6_HEADER;
         int protocol = header[network + (version4 ? IPV4_PROTOCOL : IPV6_PROTOCOL)];
-        return network + headerBytes == transport && protocol == (tcp ? TCP_PROTOCOL : UDP_PROTOCOL);
+        return network + headerBytes == transport && protocol == (tcp ? TCP : UDP);
     }
 
     /** Saves the header fields that change from piece to piece. */
@@ -181,7 +182,7 @@ public final class FrameCutter {
         int field = transport + (tcp ? TCP_CHECKSUM : UDP_CHECKSUM);
         Bytes.putShort(header, field, 0);
         int addresses = network + (version4 ? IPV4_ADDRESSES : IPV6_ADDRESSES);
-        long sum = (long) transportBytes + (tcp ? TCP_PROTOCOL : UDP_PROTOCOL);
+        long sum = (long) transportBytes + (tcp ? TCP : UDP);
         sum = InternetChecksum.add(sum, header, addresses, version4 ? 2 * Integer.BYTES : 2 * 16);
         sum = InternetChecksum.add(sum, header, transport, data - transport);
         short finished = InternetChecksum.finish(checksum.addData(sum, source, from + data + done, bytes));

@@ -1,5 +1,8 @@
 package io.fastdp.netlink.packet;
 
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
+import static io.fastdp.netlink.IpProtocols.UDP;
+
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NetlinkException;
 import java.net.Inet6Address;
@@ -24,11 +27,9 @@ public final class HolePunch {
     private static final int SOL_IPV6 = 41;
     private static final int IPV6_CHECKSUM = 7;
     private static final int SO_ERROR = 4;
-    private static final int IPPROTO_UDP = 17;
     /** How a socket reports ICMP "time exceeded", and a router that rejects the probe instead of tracking it. */
     private static final int EHOSTUNREACH = 113;
 
-    private static final int UDP_HEADER = 8;
     private static final int UDP_CHECKSUM = 6;
     private static final int TRACEROUTE_PORT = 33_434;
 
@@ -97,7 +98,7 @@ public final class HolePunch {
 
     private static void send(int port, InetSocketAddress remote, int ttl) throws NetlinkException {
         int family = isIpv6(remote) ? LibC.AF_INET6 : LibC.AF_INET;
-        int socket = LibC.socket(family, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, IPPROTO_UDP);
+        int socket = LibC.socket(family, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, UDP);
         LibC.checked("open a raw UDP socket", socket);
         try {
             LibC.checked(

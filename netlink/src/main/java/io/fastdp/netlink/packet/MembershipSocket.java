@@ -1,5 +1,9 @@
 package io.fastdp.netlink.packet;
 
+import static io.fastdp.netlink.IpProtocols.HOP_BY_HOP;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+import static io.fastdp.netlink.IpProtocols.IGMP;
+
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.MessageVector;
@@ -34,9 +38,6 @@ public final class MembershipSocket extends PacketSocket {
     private static final int IPV4_DESTINATION = 16;
     private static final int IPV6_NEXT_HEADER = 6;
     private static final int IPV6_PAYLOAD = 40;
-    private static final int HOP_BY_HOP = 0;
-    private static final int IGMP = 2;
-    private static final int ICMPV6 = 58;
     private static final int PIM = 103;
     private static final int ALL_PIM_ROUTERS = 0xe000000d;
 

@@ -1,5 +1,7 @@
 package io.fastdp.netlink.packet;
 
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NetlinkCalls;
@@ -22,7 +24,6 @@ public final class NeighbourSocket extends PacketSocket {
     private static final int NEXT_HEADER = 20;
 
     private static final int ICMPV6_TYPE = 54;
-    private static final int ICMPV6 = 58;
     private static final int SOLICITATION = 135;
     private static final int ADVERTISEMENT = 136;
     /** The hop limit of packets that no router has forwarded. */

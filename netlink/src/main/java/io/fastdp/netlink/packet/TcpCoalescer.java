@@ -1,5 +1,8 @@
 package io.fastdp.netlink.packet;
 
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+import static io.fastdp.netlink.IpProtocols.TCP;
+
 import java.nio.ByteBuffer;
 
 /**
@@ -14,7 +17,7 @@ final class TcpCoalescer {
     /**
      * Offset of the IPv4 header: only frames without VLAN tag and IPv4 options are joined, which is nearly all traffic.
      */
-    static final int IP = 14;
+    static final int IP = ETHERNET_HEADER;
 
     static final int TRANSPORT = IP + 20;
     static final int CHECKSUM_OFFSET = 16;
@@ -33,7 +36,6 @@ final class TcpCoalescer {
     private static final int OPTIONS = TRANSPORT + 20;
     private static final int IPV4_WITHOUT_OPTIONS = 0x0800_45;
     private static final int MORE_OR_OFFSET = 0x3fff;
-    private static final int TCP = 6;
     private static final int ACK = 0x10;
     private static final int PSH = 0x08;
     private static final int LONGEST_PACKET = 65_535;

@@ -1,5 +1,6 @@
 package io.fastdp.netlink.xfrm;
 
+import io.fastdp.netlink.IpProtocols;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -41,7 +42,7 @@ public record InstalledPolicy(
             Network source, Network destination, int protocol, Ports sourcePorts, Ports destinationPorts) {
         /** Whether it selects the UDP packets from a port of one host to the same port of another. */
         public boolean matchesUdp(InetAddress from, InetAddress to, int port) {
-            return (protocol == 0 || protocol == Xfrm.IPPROTO_UDP)
+            return (protocol == 0 || protocol == IpProtocols.UDP)
                     && sourcePorts.contains(port)
                     && destinationPorts.contains(port)
                     && source.contains(from)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.HeaderLengths;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
@@ -27,7 +29,7 @@ class PacketTapKernelTest {
 
     /** An echo request is answered, TCP refused, and a datagram refused with an ICMP message that quotes it. */
     @ParameterizedTest
-    @ValueSource(ints = {ProbePacket.ICMP, ProbePacket.TCP, ProbePacket.UDP})
+    @ValueSource(ints = {IpProtocols.ICMP, IpProtocols.TCP, IpProtocols.UDP})
     void tapSeesTheMarkedPacketAndItsAnswerAtBothEnds(int protocol) throws IOException {
         try (VethPair cable = VethPair.plugged();
                 PacketTap left = tap(cable.left);
@@ -59,12 +61,12 @@ class PacketTapKernelTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {ProbePacket.ICMP, ProbePacket.TCP, ProbePacket.UDP})
+    @ValueSource(ints = {IpProtocols.ICMP, IpProtocols.TCP, IpProtocols.UDP})
     void markedPacketOfIpv6IsAnsweredToo(int protocol) throws IOException {
         KernelAccess.requireRoot();
         try (NetworkNamespace alone = NetworkNamespace.create();
                 RouteNetlink route = RouteNetlink.open(alone.kernel());
-                PacketTap tap = tap(alone, ProbePacket.IPV6_HEADER)) {
+                PacketTap tap = tap(alone, HeaderLengths.IPV6_HEADER)) {
             route.links().setUp(route.links().get("lo").orElseThrow().index());
             InetAddress own = InetAddress.getByAddress(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1});
 
@@ -84,7 +86,7 @@ class PacketTapKernelTest {
             ProbePacket probe = new ProbePacket(
                     InetSocketName.toAddress(VethPair.LEFT),
                     InetSocketName.toAddress(0x0b00_0001),
-                    ProbePacket.UDP,
+                    IpProtocols.UDP,
                     61_000,
                     PORT,
                     MARK);
@@ -101,7 +103,7 @@ class PacketTapKernelTest {
 
     /** What has the mark where a packet, its answer or a complaint about it has it. */
     private static PacketTap tap(NetworkNamespace namespace) throws IOException {
-        return tap(namespace, ProbePacket.IP_HEADER);
+        return tap(namespace, HeaderLengths.IPV4_HEADER);
     }
 
     private static PacketTap tap(NetworkNamespace namespace, int header) throws IOException {

@@ -1,11 +1,11 @@
 package io.fastdp.sleeve.forwarder;
 
 import com.google.common.collect.ImmutableList;
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.netlink.packet.FrameBatch;
 import io.fastdp.netlink.packet.FrameCutter;
 import io.fastdp.sleeve.forwarder.SleevePlan.Hop;
 import io.fastdp.sleeve.forwarder.SleevePlan.Reach;
-import io.fastdp.sleeve.wire.PacketFormat;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ final class CapturedFrameHandler {
      * @param large the frame's batch if the frame must be segmented first
      */
     private void accept(ByteBuffer bytes, int offset, int length, @Nullable FrameBatch large, int frame) {
-        if (length < PacketFormat.ETHERNET_HEADER) {
+        if (length < HeaderLengths.ETHERNET_HEADER) {
             state.counts().drop(SleeveDrop.MALFORMED);
         } else if (state.table().hasTunnels() && TunnelTags.areIn(bytes, offset, length)) {
             ofTunnel(bytes, offset, length, large, frame);

@@ -3,8 +3,8 @@ package io.fastdp.sleeve.forwarder;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.netlink.MacAddress;
-import io.fastdp.sleeve.wire.PacketFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -53,7 +53,7 @@ final class GroupFilter {
 
     /** Whether a frame is an untagged IP packet to a filterable group address. */
     boolean appliesTo(ByteBuffer frame, int offset, int length) {
-        if (length < PacketFormat.ETHERNET_HEADER) {
+        if (length < HeaderLengths.ETHERNET_HEADER) {
             return false;
         }
         short etherType = frame.getShort(offset + ETHER_TYPE);

@@ -1,6 +1,6 @@
 package io.fastdp.sleeve.forwarder;
 
-import static io.fastdp.sleeve.wire.PacketFormat.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
 
 import java.nio.ByteBuffer;
 

@@ -1,6 +1,6 @@
 package io.fastdp.sleeve.frame;
 
-import io.fastdp.sleeve.wire.PacketFormat;
+import io.fastdp.netlink.HeaderLengths;
 import java.nio.ByteBuffer;
 
 /**
@@ -39,7 +39,7 @@ public final class InnerFragments {
             return;
         }
         headers = ip + InnerIpv4.headerLength(frame, start + ip);
-        maxData = PacketFormat.ETHERNET_HEADER + mtu - headers & -UNIT;
+        maxData = HeaderLengths.ETHERNET_HEADER + mtu - headers & -UNIT;
         int packetEnd = ip + (frame.getShort(start + ip + InnerIpv4.TOTAL_LENGTH) & 0xffff);
         if (maxData > 0 && packetEnd <= length) {
             at = headers;
@@ -60,8 +60,8 @@ public final class InnerFragments {
         out.putShort(header + InnerIpv4.TOTAL_LENGTH, (short) (length - ip));
         out.putShort(header + InnerIpv4.FLAGS_AND_OFFSET, (short) flagsAndOffset(data));
         InnerIpv4.putChecksum(out, header, headers - ip, header + InnerIpv4.CHECKSUM);
-        if (ip > PacketFormat.ETHERNET_HEADER) {
-            out.putShort(to + InnerIpv4.TYPE, (short) (length - PacketFormat.ETHERNET_HEADER));
+        if (ip > HeaderLengths.ETHERNET_HEADER) {
+            out.putShort(to + InnerIpv4.TYPE, (short) (length - HeaderLengths.ETHERNET_HEADER));
         }
         at += data;
         return true;

@@ -1,12 +1,13 @@
 package io.fastdp.sleeve.frame;
 
+import static io.fastdp.netlink.HeaderLengths.IPV4_HEADER;
+
 import io.fastdp.netlink.EtherTypes;
-import io.fastdp.sleeve.wire.PacketFormat;
+import io.fastdp.netlink.HeaderLengths;
 import java.nio.ByteBuffer;
 
 /** Reads the IPv4 header (RFC 791) of an encapsulated Ethernet frame in place. */
 final class InnerIpv4 {
-    static final int SHORTEST_HEADER = 20;
     static final int TYPE_OF_SERVICE = 1;
     static final int TOTAL_LENGTH = 2;
     static final int FLAGS_AND_OFFSET = 6;
@@ -34,11 +35,11 @@ final class InnerIpv4 {
 
     /** The offset of the IPv4 header from the frame's start; 0 if the frame holds no complete IPv4 header. */
     static int offset(ByteBuffer frame, int start, int length) {
-        if (length < PacketFormat.ETHERNET_HEADER + SHORTEST_HEADER) {
+        if (length < HeaderLengths.ETHERNET_HEADER + IPV4_HEADER) {
             return 0;
         }
         int type = frame.getShort(start + TYPE) & 0xffff;
-        int offset = PacketFormat.ETHERNET_HEADER;
+        int offset = HeaderLengths.ETHERNET_HEADER;
         if (type < MIN_ETHERTYPE) {
             if (frame.getLong(start + offset) != SNAP_IPV4) {
                 return 0;
@@ -47,8 +48,8 @@ final class InnerIpv4 {
         } else if (type != EtherTypes.IPV4) {
             return 0;
         }
-        int header = offset + SHORTEST_HEADER <= length ? headerLength(frame, start + offset) : 0;
-        return header < SHORTEST_HEADER || offset + header > length ? 0 : offset;
+        int header = offset + IPV4_HEADER <= length ? headerLength(frame, start + offset) : 0;
+        return header < IPV4_HEADER || offset + header > length ? 0 : offset;
     }
 
     /** Octets of the header, options included; 0 if it is not of version 4. */

@@ -1,7 +1,10 @@
 package io.fastdp.sleeve.frame;
 
+import static io.fastdp.netlink.HeaderLengths.ICMP_HEADER;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+
 import io.fastdp.netlink.EtherTypes;
-import io.fastdp.sleeve.wire.PacketFormat;
+import io.fastdp.netlink.HeaderLengths;
 import java.nio.ByteBuffer;
 
 /**
@@ -20,15 +23,13 @@ final class InnerIpv6 {
     private static final int SOURCE = 8;
     private static final int DESTINATION = 24;
     private static final int ADDRESS = 16;
-    private static final int ICMP = 58;
-    private static final int ICMP_HEADER = 8;
     private static final int PACKET_TOO_BIG = 2;
     private static final int HOPS = 64;
 
     private InnerIpv6() {}
 
     static boolean isIn(ByteBuffer frame, int start, int length) {
-        return length >= PacketFormat.ETHERNET_HEADER + HEADER
+        return length >= HeaderLengths.ETHERNET_HEADER + HEADER
                 && frame.getShort(start + InnerIpv4.TYPE) == (short) EtherTypes.IPV6;
     }
 
@@ -39,10 +40,10 @@ final class InnerIpv6 {
      * @return the length of the resulting frame
      */
     static int writeTooBig(ByteBuffer frame, int start, int length, int mtu, ByteBuffer out, int to) {
-        int header = start + PacketFormat.ETHERNET_HEADER;
-        int answer = to + PacketFormat.ETHERNET_HEADER;
+        int header = start + HeaderLengths.ETHERNET_HEADER;
+        int answer = to + HeaderLengths.ETHERNET_HEADER;
         int icmp = answer + HEADER;
-        int quoted = Math.min(length - PacketFormat.ETHERNET_HEADER, MIN_MTU - HEADER - ICMP_HEADER) & ~1;
+        int quoted = Math.min(length - HeaderLengths.ETHERNET_HEADER, MIN_MTU - HEADER - ICMP_HEADER) & ~1;
         int payload = ICMP_HEADER + quoted;
         out.putShort(to + InnerIpv4.TYPE, (short) EtherTypes.IPV6);
         out.put(answer + SOURCE, frame, header + DESTINATION, ADDRESS);
@@ -50,10 +51,10 @@ final class InnerIpv6 {
         out.putInt(icmp, PACKET_TOO_BIG << 24).putInt(icmp + Integer.BYTES, mtu);
         out.put(icmp + ICMP_HEADER, frame, header, quoted);
         // The rest of the pseudo-header is placed before the addresses while the sum is computed.
-        out.putInt(answer, payload).putInt(answer + Integer.BYTES, ICMP);
+        out.putInt(answer, payload).putInt(answer + Integer.BYTES, ICMPV6);
         InnerIpv4.putChecksum(out, answer, HEADER + payload, icmp + Short.BYTES);
         out.putInt(answer, 6 << 28).putShort(answer + PAYLOAD_LENGTH, (short) payload);
-        out.put(answer + NEXT_HEADER, (byte) ICMP).put(answer + HOP_LIMIT, (byte) HOPS);
+        out.put(answer + NEXT_HEADER, (byte) ICMPV6).put(answer + HOP_LIMIT, (byte) HOPS);
         return icmp + payload - to;
     }
 }

@@ -1,7 +1,7 @@
 package io.fastdp.sleeve.frame;
 
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.sleeve.path.PathView;
-import io.fastdp.sleeve.wire.PacketFormat;
 import java.nio.ByteBuffer;
 
 /**
@@ -36,7 +36,7 @@ public enum SendChoice {
         if (!dontFragment && (ip == 0 || path.fragmentsArrive())) {
             return OTHER_CHANNEL;
         }
-        if (length <= path.mtu() + PacketFormat.ETHERNET_HEADER) {
+        if (length <= path.mtu() + HeaderLengths.ETHERNET_HEADER) {
             return DF_CHANNEL;
         }
         if (!dontFragment) {
@@ -50,7 +50,7 @@ public enum SendChoice {
      * On a path below the minimum MTU of IPv6 the IP stack fragments it.
      */
     public static SendChoice forEither(ByteBuffer frame, int start, int length, PathView path, boolean broadcast) {
-        boolean answered = length > path.mtu() + PacketFormat.ETHERNET_HEADER
+        boolean answered = length > path.mtu() + HeaderLengths.ETHERNET_HEADER
                 && !broadcast
                 && path.mtu() >= InnerIpv6.MIN_MTU
                 && InnerIpv6.isIn(frame, start, length);

@@ -1,6 +1,9 @@
 package io.fastdp.sleeve.frame;
 
-import io.fastdp.sleeve.wire.PacketFormat;
+import static io.fastdp.netlink.HeaderLengths.ICMP_HEADER;
+import static io.fastdp.netlink.IpProtocols.ICMP;
+
+import io.fastdp.netlink.HeaderLengths;
 import java.nio.ByteBuffer;
 
 /**
@@ -8,9 +11,7 @@ import java.nio.ByteBuffer;
  * The error is sent on behalf of the frame's destination.
  */
 public final class TooBigAnswer {
-    private static final int ICMP_HEADER = 8;
     private static final int QUOTED_DATA = 8;
-    private static final int ICMP = 1;
     private static final int DESTINATION_UNREACHABLE = 3;
     private static final int FRAGMENTATION_NEEDED = 4;
     private static final int TIME_TO_LIVE = 64;
@@ -18,15 +19,15 @@ public final class TooBigAnswer {
     private static final int LONGEST_IP_HEADER = 60;
 
     /** The maximum length of an answer, in octets. */
-    public static final int LONGEST = PacketFormat.ETHERNET_HEADER
+    public static final int LONGEST = HeaderLengths.ETHERNET_HEADER
             + 8
-            + InnerIpv4.SHORTEST_HEADER
+            + HeaderLengths.IPV4_HEADER
             + ICMP_HEADER
             + LONGEST_IP_HEADER
             + QUOTED_DATA;
 
     /** The maximum length of an answer to an IPv6 packet, in octets. */
-    public static final int LONGEST_OF_IPV6 = PacketFormat.ETHERNET_HEADER + InnerIpv6.MIN_MTU;
+    public static final int LONGEST_OF_IPV6 = HeaderLengths.ETHERNET_HEADER + InnerIpv6.MIN_MTU;
 
     private TooBigAnswer() {}
 
@@ -48,13 +49,13 @@ public final class TooBigAnswer {
             return 0;
         }
         int answer = to + ip;
-        int icmp = answer + InnerIpv4.SHORTEST_HEADER;
+        int icmp = answer + HeaderLengths.IPV4_HEADER;
         int icmpLength = ICMP_HEADER + quoted;
-        int total = ip + InnerIpv4.SHORTEST_HEADER + icmpLength;
+        int total = ip + HeaderLengths.IPV4_HEADER + icmpLength;
         out.put(to, frame, start + MAC, MAC).put(to + MAC, frame, start, MAC);
         out.put(to + InnerIpv4.TYPE, frame, start + InnerIpv4.TYPE, ip - InnerIpv4.TYPE);
-        if (ip > PacketFormat.ETHERNET_HEADER) {
-            out.putShort(to + InnerIpv4.TYPE, (short) (total - PacketFormat.ETHERNET_HEADER));
+        if (ip > HeaderLengths.ETHERNET_HEADER) {
+            out.putShort(to + InnerIpv4.TYPE, (short) (total - HeaderLengths.ETHERNET_HEADER));
         }
 
         out.put(answer, (byte) 0x45)
@@ -64,7 +65,7 @@ public final class TooBigAnswer {
         out.put(answer + InnerIpv4.TIME_TO_LIVE, (byte) TIME_TO_LIVE).put(answer + InnerIpv4.PROTOCOL, (byte) ICMP);
         out.put(answer + InnerIpv4.SOURCE, frame, header + InnerIpv4.DESTINATION, Integer.BYTES);
         out.put(answer + InnerIpv4.DESTINATION, frame, header + InnerIpv4.SOURCE, Integer.BYTES);
-        InnerIpv4.putChecksum(out, answer, InnerIpv4.SHORTEST_HEADER, answer + InnerIpv4.CHECKSUM);
+        InnerIpv4.putChecksum(out, answer, HeaderLengths.IPV4_HEADER, answer + InnerIpv4.CHECKSUM);
 
         out.putShort(icmp, (short) (DESTINATION_UNREACHABLE << Byte.SIZE | FRAGMENTATION_NEEDED));
         out.putInt(icmp + Integer.BYTES, Math.min(mtu, 0xffff));

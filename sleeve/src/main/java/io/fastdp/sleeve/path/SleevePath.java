@@ -1,5 +1,6 @@
 package io.fastdp.sleeve.path;
 
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.sleeve.wire.PacketFormat;
 import io.fastdp.sleeve.wire.SpecialFrame;
 import java.time.Duration;
@@ -204,7 +205,7 @@ public final class SleevePath {
         } else if (mayAnswer(now)) {
             effects.add(new PathEffect.SendControl(
                     frame.dontFragment()
-                            ? ControlMessage.fits(frame.length() - PacketFormat.ETHERNET_HEADER)
+                            ? ControlMessage.fits(frame.length() - HeaderLengths.ETHERNET_HEADER)
                             : ControlMessage.FRAGMENTS_ARRIVE));
         }
         return done();

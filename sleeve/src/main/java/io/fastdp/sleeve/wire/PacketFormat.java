@@ -1,5 +1,9 @@
 package io.fastdp.sleeve.wire;
 
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.IPV4_HEADER;
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
+
 import io.fastdp.mesh.peer.PeerName;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -15,9 +19,6 @@ public final class PacketFormat {
     /** Source, destination and length before each frame. */
     public static final int FRAME_HEADER = 2 * NAME + 2;
 
-    /** Both addresses and the type of an Ethernet frame. */
-    public static final int ETHERNET_HEADER = 14;
-
     /** The largest UDP payload over IPv4. */
     public static final int LARGEST_PAYLOAD = 65_507;
 
@@ -25,7 +26,7 @@ public final class PacketFormat {
     public static final int MOST_FRAMES = 100;
 
     /** IPv4 header without options, and UDP header. */
-    public static final int IP_AND_UDP = 20 + 8;
+    public static final int IP_AND_UDP = IPV4_HEADER + UDP_HEADER;
 
     /** How much longer the IPv6 header is than the IPv4 header. */
     public static final int MORE_BY_IPV6 = 20;

@@ -1,5 +1,6 @@
 package io.fastdp.sleeve.wire;
 
+import io.fastdp.netlink.HeaderLengths;
 import java.nio.ByteBuffer;
 
 /**
@@ -72,7 +73,7 @@ public final class PacketReader {
 
     /** Whether this frame is shorter than an Ethernet header, and must be ignored. */
     public boolean isRunt() {
-        return length < PacketFormat.ETHERNET_HEADER;
+        return length < HeaderLengths.ETHERNET_HEADER;
     }
 
     /** Whether this is a control frame between two peers; see {@link SpecialFrame}. */

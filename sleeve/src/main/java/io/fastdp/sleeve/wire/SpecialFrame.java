@@ -1,5 +1,6 @@
 package io.fastdp.sleeve.wire;
 
+import io.fastdp.netlink.HeaderLengths;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -12,7 +13,7 @@ import java.util.Optional;
  */
 public record SpecialFrame(int length, long uid) {
     /** Length of a heartbeat. */
-    public static final int HEARTBEAT = PacketFormat.ETHERNET_HEADER + Long.BYTES;
+    public static final int HEARTBEAT = HeaderLengths.ETHERNET_HEADER + Long.BYTES;
 
     /** Sent without DF, to test whether fragments arrive. */
     public static final SpecialFrame FRAGMENTATION_TEST = new SpecialFrame(60_001, 0);
@@ -27,7 +28,7 @@ public record SpecialFrame(int length, long uid) {
 
     /** Creates a probe that tests whether an IP packet of this size passes. */
     public static SpecialFrame probe(int mtu) {
-        return new SpecialFrame(mtu + PacketFormat.ETHERNET_HEADER, 0);
+        return new SpecialFrame(mtu + HeaderLengths.ETHERNET_HEADER, 0);
     }
 
     /** Whether it goes on the channel with DF: all but the fragmentation test. */
@@ -41,12 +42,12 @@ public record SpecialFrame(int length, long uid) {
             return Optional.empty();
         }
         return Optional.of(
-                new SpecialFrame(length, length == HEARTBEAT ? buffer.getLong(at + PacketFormat.ETHERNET_HEADER) : 0));
+                new SpecialFrame(length, length == HEARTBEAT ? buffer.getLong(at + HeaderLengths.ETHERNET_HEADER) : 0));
     }
 
     /** Whether a frame begins with the fourteen zero octets of a special one. */
     public static boolean isAt(ByteBuffer buffer, int at, int length) {
-        return length >= PacketFormat.ETHERNET_HEADER && buffer.getLong(at) == 0 && buffer.getLong(at + 6) == 0;
+        return length >= HeaderLengths.ETHERNET_HEADER && buffer.getLong(at) == 0 && buffer.getLong(at + 6) == 0;
     }
 
     private static boolean isZero(ByteBuffer buffer, int at, int length) {
@@ -73,7 +74,7 @@ public record SpecialFrame(int length, long uid) {
             buffer.put(i, (byte) 0);
         }
         if (length == HEARTBEAT) {
-            buffer.putLong(at + PacketFormat.ETHERNET_HEADER, uid);
+            buffer.putLong(at + HeaderLengths.ETHERNET_HEADER, uid);
         }
     }
 }

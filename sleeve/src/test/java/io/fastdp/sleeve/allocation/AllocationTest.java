@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.SessionKey;
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.sleeve.crypto.PacketOpener;
 import io.fastdp.sleeve.crypto.PacketSealer;
 import io.fastdp.sleeve.frame.InnerFragments;
@@ -115,7 +116,7 @@ class AllocationTest {
     }
 
     private static ByteBuffer ipv4(int packetLength, int flags) {
-        return ByteBuffer.allocateDirect(PacketFormat.ETHERNET_HEADER + packetLength)
+        return ByteBuffer.allocateDirect(HeaderLengths.ETHERNET_HEADER + packetLength)
                 .putShort(12, (short) 0x0800)
                 .putLong(0, 0x0200_0000_0002_0200L)
                 .put(14, (byte) 0x45)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.testing.Fuzzing;
+import io.fastdp.netlink.HeaderLengths;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ class PacketReaderTest {
 
     @Test
     void onlyFourteenZeroOctetsMakeASpecialFrame() {
-        for (int octet = 0; octet < PacketFormat.ETHERNET_HEADER; octet++) {
+        for (int octet = 0; octet < HeaderLengths.ETHERNET_HEADER; octet++) {
             buffer.put(7 + octet, (byte) 1);
             assertThat(SpecialFrame.isAt(buffer, 7, 22)).isFalse();
             buffer.put(7 + octet, (byte) 0);

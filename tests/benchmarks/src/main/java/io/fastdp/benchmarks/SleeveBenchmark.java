@@ -2,6 +2,7 @@ package io.fastdp.benchmarks;
 
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.SessionKey;
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.sleeve.crypto.PacketOpener;
 import io.fastdp.sleeve.crypto.PacketSealer;
 import io.fastdp.sleeve.frame.SendChoice;
@@ -88,7 +89,7 @@ public class SleeveBenchmark extends Microbenchmark {
 
     private int write(PacketWriter writer) {
         writer.begin(packet, 0, path.maxPayload());
-        int frameLength = PacketFormat.ETHERNET_HEADER + length;
+        int frameLength = HeaderLengths.ETHERNET_HEADER + length;
         if (SendChoice.of(frame, 0, frameLength, path, false) == SendChoice.DF_CHANNEL) {
             writer.append(1, 2, frame, 0, frameLength);
         }

@@ -2,7 +2,7 @@ package io.fastdp.agent.cli.diagnostics;
 
 import com.google.common.primitives.Ints;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpProtocols;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +21,7 @@ record ConnectionArguments(List<String> names, int protocol, int port) {
     List<String> words() {
         List<String> words = new ArrayList<>(names);
         if (port != 0) {
-            words.addAll(List.of(protocol == ProbePacket.TCP ? "tcp" : "udp", Integer.toString(port)));
+            words.addAll(List.of(protocol == IpProtocols.TCP ? "tcp" : "udp", Integer.toString(port)));
         }
         return words;
     }
@@ -41,7 +41,7 @@ record ConnectionArguments(List<String> names, int protocol, int port) {
             throw new UsageException(
                     "\"" + words.get(last + 1) + "\" is not a port from 1 to " + MAX_PORT + "\n" + usage);
         }
-        int protocol = words.get(last).equals("tcp") ? ProbePacket.TCP : ProbePacket.UDP;
+        int protocol = words.get(last).equals("tcp") ? IpProtocols.TCP : IpProtocols.UDP;
         return new ConnectionArguments(List.copyOf(words.subList(0, last)), protocol, port);
     }
 }

@@ -17,8 +17,8 @@ import io.fastdp.diagnostics.trace.LocalSource;
 import io.fastdp.diagnostics.trace.Trace;
 import io.fastdp.diagnostics.trace.TraceFormatter;
 import io.fastdp.diagnostics.trace.Tracer;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
@@ -51,7 +51,7 @@ public final class TraceCommand {
                 throw new UsageException(Command.TRACE.usage());
             }
             Optional<InetAddress> group = GroupProbe.parseGroup(ends.names().get(1));
-            if (group.isPresent() && ends.protocol() == ProbePacket.TCP) {
+            if (group.isPresent() && ends.protocol() == IpProtocols.TCP) {
                 throw new UsageException(
                         ends.names().get(1) + " is a multicast group, which TCP cannot reach: give a UDP port or none");
             }
@@ -67,7 +67,7 @@ public final class TraceCommand {
             Trace trace = tracer.trace(
                     ends.names().get(0),
                     ends.names().get(1),
-                    ends.protocol() == 0 ? ProbePacket.ICMP : ends.protocol(),
+                    ends.protocol() == 0 ? IpProtocols.ICMP : ends.protocol(),
                     ends.port());
             TraceFormatter page = new TraceFormatter(trace);
             console.out().print(options.has(Option.JSON) ? page.json() + "\n" : page.text());

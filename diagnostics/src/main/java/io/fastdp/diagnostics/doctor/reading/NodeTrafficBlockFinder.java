@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.doctor.reading;
 
+import static io.fastdp.netlink.IpProtocols.ESP;
+
 import io.fastdp.controller.offload.EspOffload;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.TunnelRoute;
@@ -8,9 +10,9 @@ import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
 import io.fastdp.diagnostics.packetpath.SyntheticPacket;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.Sysctl;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -28,7 +30,6 @@ import java.util.Set;
  * ignored because it may be correct; the state of the connections shows whether it is.
  */
 public final class NodeTrafficBlockFinder {
-    private static final int ESP = 50;
     /** A protocol and a port that nodes do not use. A rule that drops these as well is a catch-all rule. */
     private static final int AH = 51;
 
@@ -88,7 +89,7 @@ public final class NodeTrafficBlockFinder {
     public Optional<Refusal> blocked(Path path, boolean isSleeve, boolean encrypted, boolean incoming) {
         return encrypted && !isSleeve
                 ? blocked(path, ESP, 0, incoming)
-                : blocked(path, ProbePacket.UDP, port(path, incoming) + (isSleeve ? 0 : 1), incoming);
+                : blocked(path, IpProtocols.UDP, port(path, incoming) + (isSleeve ? 0 : 1), incoming);
     }
 
     /** Returns the rules that drop any kind of traffic on this path, in either direction. */
@@ -96,9 +97,9 @@ public final class NodeTrafficBlockFinder {
         List<BlockingRule> found = new ArrayList<>();
         for (boolean incoming : new boolean[] {true, false}) {
             int port = port(path, incoming);
-            add(found, "TCP", port, incoming, blocked(path, ProbePacket.TCP, port, incoming));
-            add(found, "UDP", port, incoming, blocked(path, ProbePacket.UDP, port, incoming));
-            add(found, "UDP", port + 1, incoming, blocked(path, ProbePacket.UDP, port + 1, incoming));
+            add(found, "TCP", port, incoming, blocked(path, IpProtocols.TCP, port, incoming));
+            add(found, "UDP", port, incoming, blocked(path, IpProtocols.UDP, port, incoming));
+            add(found, "UDP", port + 1, incoming, blocked(path, IpProtocols.UDP, port + 1, incoming));
             add(found, "ESP", 0, incoming, blocked(path, ESP, 0, incoming));
         }
         return found;
@@ -114,7 +115,7 @@ public final class NodeTrafficBlockFinder {
         return new TunnelRoute(
                 path.peer(),
                 udpPort,
-                filter.natRule(packet(path, ProbePacket.UDP, udpPort, false)).map(FirewallRuleDescription::text),
+                filter.natRule(packet(path, IpProtocols.UDP, udpPort, false)).map(FirewallRuleDescription::text),
                 Optional.of("net/" + setting).filter(any -> ipsecIsOff));
     }
 

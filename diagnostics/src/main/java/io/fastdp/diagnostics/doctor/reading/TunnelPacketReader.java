@@ -1,18 +1,21 @@
 package io.fastdp.diagnostics.doctor.reading;
 
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+import static io.fastdp.netlink.IpProtocols.ESP;
+
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.FrameBatch;
 import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.PacketPoll;
-import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.packet.SocketFilter;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
@@ -46,9 +49,7 @@ public final class TunnelPacketReader implements Callable<Map<String, Long>> {
     /** The number of IPv6 addresses that fit into a socket filter. */
     private static final int MAX_IPV6_NODES = 300;
 
-    private static final int ETHERNET = 14;
-    private static final int MIN_FRAME = ETHERNET + 28;
-    private static final int ESP = 50;
+    private static final int MIN_FRAME = ETHERNET_HEADER + 28;
 
     /** ESP and VXLAN count together, because the ESP offload decrypts packets before a capture sees them. */
     private static final String COUNTER = "tunnel from ";
@@ -150,15 +151,15 @@ public final class TunnelPacketReader implements Callable<Map<String, Long>> {
     }
 
     private void read(ByteBuffer octets, int offset, int length, List<InetAddress> sources, Map<String, Long> arrived) {
-        int type = length < MIN_FRAME ? 0 : octets.getShort(offset + ETHERNET - 2);
-        boolean ipv6 = type == (short) EtherTypes.IPV6 && length >= ETHERNET + IpVersion.IPV6.headerLength();
+        int type = length < MIN_FRAME ? 0 : octets.getShort(offset + ETHERNET_HEADER - 2);
+        boolean ipv6 = type == (short) EtherTypes.IPV6 && length >= ETHERNET_HEADER + IpVersion.IPV6.headerLength();
         if (type != EtherTypes.IPV4 && !ipv6) {
             return;
         }
-        int ip = offset + ETHERNET;
+        int ip = offset + ETHERNET_HEADER;
         int protocol = octets.get(ip + IpVersion.of(ipv6).protocolOffset());
         int udp = ip + (ipv6 ? IpVersion.IPV6.headerLength() : (octets.get(ip) & 15) * 4);
-        boolean vxlan = protocol == ProbePacket.UDP
+        boolean vxlan = protocol == IpProtocols.UDP
                 && udp + 4 <= offset + length
                 && (octets.getShort(udp + 2) & 0xffff) == port;
         if (vxlan || protocol == ESP) {

@@ -1,6 +1,6 @@
 package io.fastdp.controller.datapath.vxlan;
 
-import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
 
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.datapath.vxlan.TunnelSockets.Frames;

@@ -1,5 +1,11 @@
 package io.fastdp.controller.forwarding.path;
 
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.IPV4_HEADER;
+import static io.fastdp.netlink.HeaderLengths.IPV6_HEADER;
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
+import static io.fastdp.netlink.HeaderLengths.VXLAN_HEADER;
+
 import java.net.Inet6Address;
 import java.net.InetAddress;
 
@@ -12,11 +18,8 @@ import java.net.InetAddress;
 public record EncapsulationOverhead(boolean ipv6, boolean encrypted, boolean inWireGuard) {
     static final EncapsulationOverhead IN_WIREGUARD = new EncapsulationOverhead(false, false, true);
 
-    private static final int IPV4_HEADER = 20;
-    private static final int IPV6_HEADER = 40;
-
-    /** UDP (8), VXLAN (8) and the inner Ethernet header (14). */
-    private static final int VXLAN = 30;
+    /** The headers between the outer IP header and the inner packet. */
+    private static final int VXLAN = UDP_HEADER + VXLAN_HEADER + ETHERNET_HEADER;
 
     /** The unencrypted parts of ESP: its header (8), and AES-GCM's IV (8) and ICV (16). */
     private static final int ESP_OUTSIDE = 32;

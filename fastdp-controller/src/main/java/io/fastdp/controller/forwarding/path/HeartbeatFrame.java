@@ -1,6 +1,6 @@
 package io.fastdp.controller.forwarding.path;
 
-import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
 
 import java.nio.ByteBuffer;
 

@@ -1,6 +1,6 @@
 package io.fastdp.direct.kernel;
 
-import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
 
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.controller.device.LinkSettings;

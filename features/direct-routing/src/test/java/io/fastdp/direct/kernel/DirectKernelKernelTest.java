@@ -1,6 +1,6 @@
 package io.fastdp.direct.kernel;
 
-import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;

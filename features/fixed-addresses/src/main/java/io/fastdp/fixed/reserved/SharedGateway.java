@@ -1,5 +1,6 @@
 package io.fastdp.fixed.reserved;
 
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
 import static io.fastdp.netlink.nft.PacketField.ARP_SENDER_IP;
 
 import io.fastdp.controller.attach.Attachment;
@@ -47,7 +48,6 @@ public final class SharedGateway implements Closeable {
     private static final String TO_GATEWAY = "to-gateway";
     private static final PacketField ICMPV6_TYPE = PacketField.transport(0, 1);
     private static final PacketField TARGET = PacketField.transport(8, 16);
-    private static final int ICMPV6 = 58;
     private static final int SOLICITATION = 135;
     private static final int ADVERTISEMENT = 136;
 

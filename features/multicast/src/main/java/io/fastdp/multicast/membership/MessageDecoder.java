@@ -1,5 +1,12 @@
 package io.fastdp.multicast.membership;
 
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.IPV4_HEADER;
+import static io.fastdp.netlink.HeaderLengths.IPV6_HEADER;
+import static io.fastdp.netlink.IpProtocols.HOP_BY_HOP;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+import static io.fastdp.netlink.IpProtocols.IGMP;
+
 import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.membership.Message.GroupRecord;
 import io.fastdp.multicast.membership.Message.QuerierSeen;
@@ -25,14 +32,9 @@ import java.util.Optional;
  */
 public final class MessageDecoder {
     private static final int ETHER_TYPE = 12;
-    private static final int IP = 14;
-    private static final int IPV4_HEADER = 20;
-    private static final int IPV6_HEADER = 40;
+    private static final int IP = ETHERNET_HEADER;
     private static final int FRAGMENT_OFFSET_BITS = 0x1fff;
 
-    private static final int HOP_BY_HOP = 0;
-    private static final int IGMP = 2;
-    private static final int ICMPV6 = 58;
     private static final int PIM = 103;
     /** Version 2 and type 0. */
     private static final int PIM_HELLO = 0x20;

@@ -1,5 +1,8 @@
 package io.fastdp.multicast.membership;
 
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+
 import io.fastdp.multicast.group.Group;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.packet.InternetChecksum;
@@ -22,12 +25,11 @@ public record Query(LinkIndex port, boolean ipv4, Optional<Group> group) {
     /** The maximum response time: the shortest that IGMP can express, to leave little time for report suppression. */
     static final int RESPONSE_MILLIS = 100;
 
-    private static final int IP = 14;
+    private static final int IP = ETHERNET_HEADER;
     private static final int IGMP = IP + 24;
     private static final int IGMP_BYTES = 12;
     private static final int MLD = IP + 48;
     private static final int MLD_BYTES = 28;
-    private static final int ICMPV6 = 58;
 
     /**
      * The EtherType and an IPv4 header with a router alert, from 0.0.0.0 to 224.0.0.1. That source passes any reverse

@@ -1,6 +1,8 @@
 package io.fastdp.nat.kernel;
 
 import static io.fastdp.controller.device.DeviceNames.WIREGUARD;
+import static io.fastdp.netlink.IpProtocols.TCP;
+import static io.fastdp.netlink.IpProtocols.UDP;
 import static io.fastdp.netlink.nft.FieldValue.be16;
 import static io.fastdp.netlink.nft.FieldValue.u8;
 import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
@@ -30,8 +32,6 @@ final class TunnelRules {
     private static final NftChain PREROUTING = HookPriority.WIREGUARD.chain(NftHook.PREROUTING);
 
     private static final String FROM_TUNNEL = "from-tunnel";
-    private static final int TCP = 6;
-    private static final int UDP = 17;
     private static final int ACK = 0x10;
 
     private TunnelRules() {}

@@ -1,6 +1,7 @@
 package io.fastdp.policy.blocked;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.policy.model.PolicyType;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -53,7 +54,7 @@ final class BlockedConnectionLog {
 
         /** Whether the packet is a retransmitted TCP SYN rather than a new attempt. */
         private boolean isRetransmission(DroppedPacket packet) {
-            return packet.protocol() == DroppedPacket.TCP
+            return packet.protocol() == IpProtocols.TCP
                     && (!ports.add(packet.sourcePort()) || portsBefore.contains(packet.sourcePort()));
         }
 

@@ -1,5 +1,10 @@
 package io.fastdp.policy.blocked;
 
+import static io.fastdp.netlink.IpProtocols.ICMP;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+import static io.fastdp.netlink.IpProtocols.SCTP;
+import static io.fastdp.netlink.IpProtocols.TCP;
+import static io.fastdp.netlink.IpProtocols.UDP;
 import static io.fastdp.netlink.IpVersion.IPV4;
 import static io.fastdp.netlink.IpVersion.IPV6;
 
@@ -39,11 +44,6 @@ public record DroppedPacket(
         int port,
         boolean ofNode) {
     static final int ARP = -1;
-    static final int ICMP = 1;
-    static final int TCP = 6;
-    static final int UDP = 17;
-    static final int ICMPV6 = 58;
-    static final int SCTP = 132;
 
     /** Offsets of header fields: RFC 791, 8200 and 826. */
     private static final int IPV4_SERVICE = 1;

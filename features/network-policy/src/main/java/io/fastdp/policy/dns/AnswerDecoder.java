@@ -1,5 +1,7 @@
 package io.fastdp.policy.dns;
 
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.fastdp.base.collect.FairTable;
@@ -28,7 +30,6 @@ final class AnswerDecoder {
     /** A gap that no retransmission fills in this time is a segment that the client has received, but whose copy was lost. */
     static final Duration GAP_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final int UDP_HEADER = 8;
     private static final int TCP_SEQUENCE = 4;
     private static final int TCP_HEADER_LENGTH = 12;
     private static final int TCP_FLAGS = 13;

@@ -1,5 +1,8 @@
 package io.fastdp.policy.explain;
 
+import static io.fastdp.netlink.IpProtocols.ICMP;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+
 import io.fastdp.policy.model.Protocol;
 import java.util.Locale;
 
@@ -10,8 +13,6 @@ import java.util.Locale;
  * @param port 0 for protocols without ports
  */
 public record Port(int protocol, int port) {
-    static final int ICMP = 1;
-    static final int ICMPV6 = 58;
 
     /** The form shown in reports. */
     public String shown() {

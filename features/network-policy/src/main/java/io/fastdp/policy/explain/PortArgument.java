@@ -1,7 +1,7 @@
 package io.fastdp.policy.explain;
 
-import static io.fastdp.policy.explain.Port.ICMP;
-import static io.fastdp.policy.explain.Port.ICMPV6;
+import static io.fastdp.netlink.IpProtocols.ICMP;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
 
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PolicyRule.PortRange;

@@ -1,13 +1,14 @@
 package io.fastdp.policy.model;
 
+import io.fastdp.netlink.IpProtocols;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The transport protocols that a NetworkPolicy rule can name. */
 public enum Protocol {
-    TCP(6),
-    UDP(17),
-    SCTP(132);
+    TCP(IpProtocols.TCP),
+    UDP(IpProtocols.UDP),
+    SCTP(IpProtocols.SCTP);
 
     private final int number;
 

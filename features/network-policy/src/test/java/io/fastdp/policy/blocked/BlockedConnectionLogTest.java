@@ -3,6 +3,7 @@ package io.fastdp.policy.blocked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.model.PolicyType;
 import java.time.Duration;
@@ -42,9 +43,9 @@ class BlockedConnectionLogTest {
 
     @Test
     void attemptsOfAPairAreLoggedOnceAndThenSummarisedEachMinute() {
-        drop(DroppedPacket.TCP, 40_000, 5432);
+        drop(IpProtocols.TCP, 40_000, 5432);
         for (int port = 40_001; port <= 40_012; port++) {
-            drop(DroppedPacket.TCP, port, 5432);
+            drop(IpProtocols.TCP, port, 5432);
         }
         pass(MINUTE - 1);
         assertThat(lines).containsExactly(FIRST);
@@ -55,16 +56,16 @@ class BlockedConnectionLogTest {
 
         assertThat(lines).containsExactly(FIRST, FIRST + ", and 12 more in the last minute");
         assertThat(connections.total()).containsExactly(java.util.Map.entry(new BlockedPort("TCP", 5432), 13L));
-        drop(DroppedPacket.TCP, 40_000, 5432);
+        drop(IpProtocols.TCP, 40_000, 5432);
         assertThat(lines).as("after a silence").hasSize(3).endsWith(FIRST);
     }
 
     @Test
     void repeatedPacketsOfTcpAreNoFurtherAttempts() {
-        drop(DroppedPacket.TCP, 40_000, 5432);
-        drop(DroppedPacket.TCP, 40_000, 5432);
+        drop(IpProtocols.TCP, 40_000, 5432);
+        drop(IpProtocols.TCP, 40_000, 5432);
         pass(MINUTE);
-        drop(DroppedPacket.TCP, 40_000, 5432);
+        drop(IpProtocols.TCP, 40_000, 5432);
         pass(MINUTE);
 
         assertThat(lines).containsExactly(FIRST);
@@ -73,8 +74,8 @@ class BlockedConnectionLogTest {
 
     @Test
     void eachDatagramIsAnAttempt() {
-        drop(DroppedPacket.UDP, 40_000, 53);
-        drop(DroppedPacket.UDP, 40_000, 53);
+        drop(IpProtocols.UDP, 40_000, 53);
+        drop(IpProtocols.UDP, 40_000, 53);
         pass(MINUTE);
 
         assertThat(lines).hasSize(2).last().asString().endsWith("and 1 more in the last minute");
@@ -83,7 +84,7 @@ class BlockedConnectionLogTest {
     @Test
     void scanOfPortsIsSummedUp() {
         for (int port = 1; port <= 1000; port++) {
-            drop(DroppedPacket.TCP, 40_000, port);
+            drop(IpProtocols.TCP, 40_000, port);
         }
         pass(MINUTE);
 

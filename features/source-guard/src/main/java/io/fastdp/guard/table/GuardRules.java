@@ -1,5 +1,7 @@
 package io.fastdp.guard.table;
 
+import static io.fastdp.netlink.IpProtocols.ICMP;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
 import static io.fastdp.netlink.nft.PacketField.ARP_SENDER_IP;
 
 import com.google.common.collect.ObjectArrays;
@@ -62,9 +64,7 @@ final class GuardRules {
 
     private static final int VLAN = 0x8100;
     private static final int SERVICE_VLAN = 0x88a8;
-    private static final int ICMP = 1;
     private static final int ICMP_REDIRECT = 5;
-    private static final int ICMPV6 = 58;
     private static final int ROUTER_SOLICITATION = 133;
     private static final int NEIGHBOUR_ADVERTISEMENT = 136;
     private static final int REDIRECT = 137;

@@ -1,6 +1,6 @@
 package io.fastdp.tests.bench.scale;
 
-import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+import static io.fastdp.netlink.HeaderLengths.ETHERNET_HEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.concurrent.Threads;

@@ -9,8 +9,8 @@ import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.trace.Trace;
 import io.fastdp.diagnostics.trace.TraceFormatter;
 import io.fastdp.diagnostics.trace.Tracer;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
@@ -150,7 +150,7 @@ class TraceIT {
                     new HostResourceNames("weave", "datapath", ""),
                     new Random());
 
-            Trace trace = node.inside(() -> tracer.trace("left", right.address(), ProbePacket.ICMP, 0));
+            Trace trace = node.inside(() -> tracer.trace("left", right.address(), IpProtocols.ICMP, 0));
 
             assertThat(trace.agrees()).as(new TraceFormatter(trace).text()).isTrue();
         }
