@@ -128,7 +128,7 @@ public enum SocketTable {
         }
 
         private String column(int index) {
-            return Iterables.get(COLUMNS.split(line), index);
+            return COLUMNS.splitToStream(line).skip(index).findFirst().orElseThrow();
         }
 
         /** The kernel prints an address as 32-bit integers in the host's byte order. */
