@@ -52,24 +52,6 @@ public final class LatestValue<T> {
         }
     }
 
-    /**
-     * Returns a value that the reader could not process to the mailbox, unless a newer one has arrived since.
-     *
-     * @return whether the value was stored, in which case the caller must notify the reader
-     */
-    public boolean putBack(T value) {
-        Slot<T> next = new Slot<>(value, generation.applyAsLong(value));
-        while (true) {
-            Slot<T> current = current();
-            if (current.pending() != null || next.generation() < current.generation()) {
-                return false;
-            }
-            if (slot.compareAndSet(current, next)) {
-                return true;
-            }
-        }
-    }
-
     /** Removes and returns the pending value, if any. */
     public Optional<T> take() {
         Slot<T> taken = slot.getAndUpdate(current -> new Slot<>(null, current.generation()));

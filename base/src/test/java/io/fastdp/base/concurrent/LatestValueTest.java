@@ -73,29 +73,6 @@ class LatestValueTest {
     }
 
     @Test
-    void aValueThatCouldNotBeUsedIsPutBackUnlessANewerOneIsPending() {
-        newest.put("one");
-        newest.take();
-        assertThat(newest.putBack("one")).isTrue();
-        assertThat(newest.put("two")).isFalse();
-
-        newest.take();
-        newest.put("three");
-
-        assertThat(newest.putBack("two")).isFalse();
-        assertThat(newest.take()).contains("three");
-    }
-
-    @Test
-    void aValueIsNotPutBackAfterANewerOneWasTaken() {
-        ordered.put(3L);
-        ordered.take();
-
-        assertThat(ordered.putBack(2L)).isFalse();
-        assertThat(ordered.putBack(3L)).isTrue();
-    }
-
-    @Test
     void concurrentWritersLoseNeitherTheNewestValueNorItsNotification() throws InterruptedException {
         int threads = 4;
         int each = 20_000;

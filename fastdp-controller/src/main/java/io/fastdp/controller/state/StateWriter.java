@@ -55,6 +55,9 @@ public final class StateWriter implements AutoCloseable {
     private final SaveFailures failures;
     private boolean isDeleted;
 
+    /** The state whose write has failed. The retry writes it, unless there is a newer one. */
+    private Optional<ForwardingState> unsaved = Optional.empty();
+
     /**
      * The state that is on disk.
      *
@@ -119,7 +122,8 @@ public final class StateWriter implements AutoCloseable {
     }
 
     private boolean write() {
-        Optional<ForwardingState> state = newest.take();
+        Optional<ForwardingState> state = newest.take().or(() -> unsaved);
+        unsaved = Optional.empty();
         if (state.isEmpty() || isDeleted) {
             return true;
         }
@@ -134,7 +138,7 @@ public final class StateWriter implements AutoCloseable {
             return true;
         } catch (IOException e) {
             failed(e);
-            newest.putBack(state.get());
+            unsaved = state;
             return false;
         }
     }
