@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.host;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.base.text.TextDecoder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -24,8 +25,6 @@ import java.util.Optional;
 public final class EnvironmentFile {
     /** The environment file of the agent's service, relative to the host's root. */
     public static final String OF_SERVICE = "etc/fastdp/fastdp.env";
-
-    private static final String BYTE_ORDER_MARK = toBytes("\ufeff");
 
     private final List<Entry> entries;
 
@@ -57,8 +56,7 @@ public final class EnvironmentFile {
 
     /** Parses a file's content. Never fails: see {@link #firstError}. */
     public static EnvironmentFile parse(byte[] content) {
-        String text = new String(content, ISO_8859_1).replaceAll("\r\n?", "\n");
-        text = text.startsWith(BYTE_ORDER_MARK) ? text.substring(BYTE_ORDER_MARK.length()) : text;
+        String text = new String(TextDecoder.withoutMark(content), ISO_8859_1).replaceAll("\r\n?", "\n");
         return new EnvironmentFile(EnvironmentFileParser.parse(text));
     }
 
@@ -122,6 +120,7 @@ public final class EnvironmentFile {
         return utf16(fileName).map(List::of).orElse(mistakes);
     }
 
+    /** systemd cannot read a file with zero bytes, so UTF-16 is a mistake and must not be decoded. */
     private Optional<EnvironmentFileMistake> utf16(String fileName) {
         String text = new String(content(), ISO_8859_1);
         return text.indexOf(0) < 0 ? Optional.empty() : Optional.of(EnvironmentFileMistake.ofUtf16(fileName, text));

@@ -1,13 +1,12 @@
 package io.fastdp.diagnostics.runtime;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.toml.TomlFactory;
+import io.fastdp.base.text.TextDecoder;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +24,6 @@ import java.util.Optional;
  */
 final class TomlDocument {
     private static final int MAX_BYTES = 1 << 20;
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** The values by their full key. A table has an empty list. */
     private final Map<List<String>, List<String>> values;
@@ -41,7 +39,7 @@ final class TomlDocument {
             if (content.length > MAX_BYTES) {
                 throw new IOException("it is larger than 1 MiB");
             }
-            return parse(new String(content, UTF_8));
+            return parse(TextDecoder.decode(content));
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + IoReason.of(e), e);
         }
@@ -49,8 +47,7 @@ final class TomlDocument {
 
     static TomlDocument parse(String text) throws IOException {
         Map<List<String>, List<String>> values = new HashMap<>();
-        try (JsonParser parser =
-                new TomlFactory().createParser(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text)) {
+        try (JsonParser parser = new TomlFactory().createParser(text)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.FIELD_NAME || token.isScalarValue()) {
                     List<String> elements = values.computeIfAbsent(currentKey(parser), key -> new ArrayList<>());

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TomlDocumentTest {
     private static final String SAMPLE = """
@@ -42,8 +45,10 @@ class TomlDocumentTest {
     }
 
     @Test
-    void aByteOrderMarkIsIgnored() throws IOException {
-        assertThat(TomlDocument.parse("\uFEFFversion = 2").text("version")).contains("2");
+    void aByteOrderMarkIsIgnored(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("config.toml"), "\uFEFFversion = 2");
+
+        assertThat(TomlDocument.read(file).text("version")).contains("2");
     }
 
     @Test

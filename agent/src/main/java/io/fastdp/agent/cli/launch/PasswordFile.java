@@ -1,12 +1,10 @@
 package io.fastdp.agent.cli.launch;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.base.text.TextDecoder;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -21,6 +19,9 @@ import java.util.regex.Pattern;
  * @param path as the operator gave it
  */
 record PasswordFile(Path path) {
+    /** Such a file is also valid UTF-8, and would silently give another password. */
+    private static final Pattern UNMARKED_UTF_16 = Pattern.compile("[\\x01-\\x7f]\\x00|\\x00[^\\x00]");
+
     /** Regular expressions for likely mistakes, with their descriptions. The first match counts. */
     private static final List<Map.Entry<String, String>> MISTAKES = List.of(
             Map.entry("^\\s*(#|;\\s|//\\s)", "looks like a comment"),
@@ -69,11 +70,12 @@ record PasswordFile(Path path) {
             throw FlagException.fatal("There is no password file " + path);
         }
         try {
-            byte[] content = Files.readAllBytes(path);
-            if (isUtf16(content)) {
-                throw FlagException.fatal("The password file " + path + " is UTF-16 text: save it as UTF-8");
+            String text = TextDecoder.decodeStrictly(Files.readAllBytes(path));
+            if (UNMARKED_UTF_16.matcher(text).lookingAt()) {
+                throw FlagException.fatal(
+                        "The password file " + path + " is UTF-16 text without a byte order mark: save it as UTF-8");
             }
-            String line = firstLine(content);
+            String line = text.lines().findFirst().orElse("");
             if (line.isEmpty()) {
                 throw FlagException.fatal("The first line of the password file " + path
                         + " is empty: write the password there, the same on all nodes");
@@ -82,18 +84,6 @@ record PasswordFile(Path path) {
         } catch (IOException e) {
             throw FlagException.fatal("The password file " + path + " cannot be read: " + IoReason.of(e));
         }
-    }
-
-    /** Returns the first line without a byte order mark. */
-    private static String firstLine(byte[] content) throws IOException {
-        String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
-        return text.lines().findFirst().orElse("").replaceFirst("^\ufeff", "");
-    }
-
-    /** Detects UTF-16 by its byte order mark, or by a zero byte in its first character. */
-    private static boolean isUtf16(byte[] content) {
-        return content.length > 1
-                && ((content[0] & 0xff) + (content[1] & 0xff) == 0xff + 0xfe || content[0] == 0 != (content[1] == 0));
     }
 
     /** Describes a part of the password that is probably unintended, such as surrounding quotes. It still counts. */

@@ -1,9 +1,9 @@
 package io.fastdp.agent.cli.manifest;
 
 import io.fastdp.agent.cli.manifest.ManifestParser.Document;
-import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.base.text.TextDecoder;
 import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.netlink.IoReason;
 import io.fastdp.policy.model.ClusterPolicy;
@@ -11,7 +11,7 @@ import io.fastdp.policy.model.ClusterPolicyReader;
 import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,10 +114,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
         if (octets.length > MAX_FILE_SIZE) {
             throw new IOException("it is larger than " + (MAX_FILE_SIZE >> 20) + " MB");
         }
-        boolean isUtf16 = octets.length > 1 && (octets[0] & 0xff) + (octets[1] & 0xff) == 0xff + 0xfe;
-        // Like kubectl, replaces malformed bytes, which do no harm in a comment.
-        String text = new String(octets, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return TextDecoder.decode(octets);
     }
 
     /** Collects the objects of one file. Confined to one thread. */
@@ -262,7 +259,10 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
                 return items;
             }
             if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
-                return Json.decimal(number.doubleValue());
+                // A whole number loses its fraction, as in kubectl.
+                return new BigDecimal(BigDecimal.valueOf(number.doubleValue())
+                        .stripTrailingZeros()
+                        .toPlainString());
             }
             if (field.equals("destinationNamedPort") && value.toString().matches("\\d+")) {
                 warnings.accept(line + ": " + field + " \"" + value

@@ -1,7 +1,6 @@
 package io.fastdp.agent.cli.launch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -66,11 +65,20 @@ class PasswordFileTest {
     }
 
     @Test
+    void utf16WithAByteOrderMarkGivesTheSamePassword() throws Exception {
+        for (Charset utf16 : List.of(UTF_16LE, UTF_16BE)) {
+            Path file = Files.writeString(directory.resolve("password"), "\ufeffm\u00fcller\r\n", utf16);
+            assertThat(new PasswordFile(file).read()).isEqualTo("m\u00fcller");
+        }
+    }
+
+    @Test
     void otherEncodingsAreRefused() throws IOException {
-        for (Charset utf16 : List.of(UTF_16, UTF_16LE, UTF_16BE)) {
+        for (Charset utf16 : List.of(UTF_16LE, UTF_16BE)) {
             Path file = Files.writeString(directory.resolve("password"), "secret\n", utf16);
             assertThatThrownBy(() -> new PasswordFile(file).read())
-                    .hasMessage("The password file " + file + " is UTF-16 text: save it as UTF-8");
+                    .hasMessage("The password file " + file
+                            + " is UTF-16 text without a byte order mark: save it as UTF-8");
         }
         Path latin = Files.writeString(directory.resolve("password"), "m\u00fcller\n", ISO_8859_1);
         assertThatThrownBy(() -> new PasswordFile(latin).read())

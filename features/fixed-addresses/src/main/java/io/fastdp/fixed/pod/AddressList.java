@@ -1,7 +1,6 @@
 package io.fastdp.fixed.pod;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
@@ -19,9 +18,10 @@ import java.util.regex.Pattern;
 public final class AddressList {
     private static final Pattern YAML_ITEM = Pattern.compile("(?m)^\\h*-\\h+");
     private static final Pattern DASH = Pattern.compile("\\h*[-\\u2010-\\u2015]\\h*");
-    private static final Splitter ENTRIES = Splitter.on(
-                    CharMatcher.whitespace().or(CharMatcher.anyOf(",;[]\"'\ufeff\u200b")))
-            .omitEmptyStrings();
+    /** Invisible format characters, which come with pasted text, count as white space. */
+    private static final Splitter ENTRIES =
+            Splitter.onPattern("(?U)[\\s\\p{Cf},;\\[\\]\"']").omitEmptyStrings();
+
     private static final int MAX_SHOWN = 50;
 
     private AddressList() {}
