@@ -20,9 +20,13 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.type.ReferenceType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import com.google.common.primitives.Primitives;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
+import java.net.InetAddress;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -52,13 +56,63 @@ final class CheckedDeserializer extends DelegatingDeserializer {
     private static final Map<Class<?>, Object> ZERO =
             Map.of(String.class, "", boolean.class, false, int.class, 0, long.class, 0L, double.class, 0.0);
 
+    private static final Map<Class<?>, String> EXPECTED = Map.of(
+            Boolean.class,
+            "true or false",
+            Integer.class,
+            "an integer",
+            Long.class,
+            "an integer",
+            Double.class,
+            "a number",
+            Collection.class,
+            "a list",
+            Map.class,
+            "an object",
+            JsonRecord.class,
+            "an object",
+            InetAddress.class,
+            "an IP address",
+            Instant.class,
+            "a time");
+
     private final JavaType type;
     private final @Nullable BeanProperty property;
+
+    private final boolean isLenientMember;
+
+    /** {@link #createContextual} supplies the type and the component. */
+    CheckedDeserializer(JsonDeserializer<?> wrapped) {
+        this(wrapped, TypeFactory.unknownType(), null);
+    }
 
     private CheckedDeserializer(JsonDeserializer<?> wrapped, JavaType type, @Nullable BeanProperty property) {
         super(wrapped);
         this.type = type;
         this.property = property;
+        this.isLenientMember = has(JsonLenient.class)
+                || (property != null
+                        && has(JsonMember.class)
+                        && property.getAnnotation(JsonMember.class).lenient());
+    }
+
+    /** Describes the type that a value should have had; empty if a constructor or factory rejected it. */
+    static Optional<String> expected(JsonMappingException e) {
+        if (!(e instanceof MismatchedInputException mismatch) || mismatch.getTargetType() == null) {
+            return Optional.empty();
+        }
+        Class<?> type = Primitives.wrap(mismatch.getTargetType());
+        return Optional.of(EXPECTED.keySet().stream()
+                .filter(each -> each.isAssignableFrom(type))
+                .findFirst()
+                .map(EXPECTED::get)
+                .orElseGet(() -> type.isEnum() ? "one of " + List.of(type.getEnumConstants()) : "text"));
+    }
+
+    static String cause(JsonMappingException e) {
+        Throwable cause = e.getCause() == null ? e : e.getCause();
+        return "is invalid: "
+                + (cause instanceof JsonProcessingException json ? json.getOriginalMessage() : cause.getMessage());
     }
 
     @Override
@@ -102,13 +156,16 @@ final class CheckedDeserializer extends DelegatingDeserializer {
         JsonToken first = parser.currentToken();
         JsonStreamContext outer =
                 first.isStructStart() ? parser.getParsingContext().getParent() : parser.getParsingContext();
-        Object leniency = context.getAttribute(JsonLenient.class);
-        context.setAttribute(JsonLenient.class, isLenient(context));
+        boolean startsLeniency = isLenientMember && context.getAttribute(JsonLenient.class) == null;
+        if (startsLeniency) {
+            context.setAttribute(JsonLenient.class, true);
+        }
         try {
             return immutable(_delegatee.deserialize(parser, context));
         } catch (JsonProcessingException e) {
-            boolean isUnknown =
-                    e instanceof TextValues.UnknownCode code && code.getPath().size() == 1 && outer.inArray();
+            boolean isUnknown = e instanceof RecordIntrospector.UnknownCode code
+                    && code.getPath().size() == 1
+                    && outer.inArray();
             boolean isReplaceable =
                     !isMember() || empty(context) != null || (isRecord() && first != JsonToken.START_OBJECT);
             if (!isUnknown && !(isLenient(context) && isReplaceable)) {
@@ -119,7 +176,9 @@ final class CheckedDeserializer extends DelegatingDeserializer {
             }
             return isUnknown ? Json.NULL : isMember() ? getNullValue(context) : null;
         } finally {
-            context.setAttribute(JsonLenient.class, Boolean.TRUE.equals(leniency));
+            if (startsLeniency) {
+                context.setAttribute(JsonLenient.class, null);
+            }
         }
     }
 
@@ -164,11 +223,7 @@ final class CheckedDeserializer extends DelegatingDeserializer {
     }
 
     private boolean isLenient(DeserializationContext context) {
-        return Boolean.TRUE.equals(context.getAttribute(JsonLenient.class))
-                || has(JsonLenient.class)
-                || (property != null
-                        && has(JsonMember.class)
-                        && property.getAnnotation(JsonMember.class).lenient());
+        return isLenientMember || context.getAttribute(JsonLenient.class) != null;
     }
 
     /** Whether this reads a whole component or the root, and not the content of a collection, map or optional. */
@@ -188,13 +243,7 @@ final class CheckedDeserializer extends DelegatingDeserializer {
         @Override
         public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> found) {
-            return bean.getType().isJavaLangObject() ? found : new CheckedDeserializer(found, bean.getType(), null);
-        }
-
-        @Override
-        public JsonDeserializer<?> modifyEnumDeserializer(
-                DeserializationConfig config, JavaType type, BeanDescription bean, JsonDeserializer<?> found) {
-            return modifyDeserializer(config, bean, found);
+            return bean.getType().isJavaLangObject() ? found : new CheckedDeserializer(found);
         }
 
         @Override

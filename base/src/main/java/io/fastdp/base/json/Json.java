@@ -1,5 +1,7 @@
 package io.fastdp.base.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
@@ -13,16 +15,13 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.deser.std.UntypedObjectDeserializer;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -30,15 +29,11 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.RecordComponent;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The process's only mapper. It parses JSON into maps, lists, strings, booleans, numbers and {@link #NULL}. */
 public final class Json {
@@ -51,13 +46,13 @@ public final class Json {
 
     static final ObjectMapper MAPPER = JsonMapper.builder(
                     JsonFactory.builder().streamReadConstraints(LIMITS).build())
-            .addModules(new Jdk8Module(), new TextValues())
+            .addModule(new Jdk8Module())
             .addModule(new SimpleModule()
                     .addSerializer(new JsonWriter.Lists())
+                    .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                     .addDeserializer(Object.class, new Untyped())
                     .setDeserializerModifier(new CheckedDeserializer.Installer()))
-            .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
-            .annotationIntrospector(new Records())
+            .annotationIntrospector(new RecordIntrospector())
             .visibility(PropertyAccessor.ALL, Visibility.NONE)
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
@@ -87,16 +82,15 @@ public final class Json {
         }
     }
 
-    /** Parses an object and keeps only the wanted fields, to save memory. */
-    public static Map<String, Object> read(byte[] text, JsonFieldFilter wanted) throws IOException {
-        try (JsonParser parser = MAPPER.createParser(text)) {
-            JsonTreeBuilder built = new JsonTreeBuilder(wanted);
-            do {
-                if (parser.nextToken() == null) {
-                    throw new IOException("not a JSON object");
-                }
-            } while (!built.add(parser));
-            return built.take();
+    /** Reads a record as {@link JsonField#as} does, but without building a tree of the document. */
+    public static <T extends JsonRecord> T read(byte[] text, Class<T> type) throws IOException {
+        try {
+            return MAPPER.readValue(text, type);
+        } catch (JsonMappingException e) {
+            String problem = CheckedDeserializer.expected(e)
+                    .map(it -> "is missing or not " + it)
+                    .orElse(CheckedDeserializer.cause(e));
+            throw new IOException(JsonField.root(NULL).at(e).invalid(problem).getMessage(), e);
         }
     }
 
@@ -115,7 +109,7 @@ public final class Json {
 
     /** Parses one value that a user wrote, and rejects duplicate keys and trailing text. Blank text is {@link #NULL}. */
     public static Object readStrict(String text) throws IOException {
-        try (JsonParser parser = MAPPER.createParser(text)) {
+        try (JsonParser parser = MAPPER.createParser(text.getBytes(UTF_8))) {
             parser.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION.mappedFeature());
             Object value = parser.nextToken() == null ? NULL : MAPPER.readValue(parser, Object.class);
             if (parser.nextToken() != null) {
@@ -127,44 +121,12 @@ public final class Json {
         }
     }
 
-    /** Returns a finite number as a value of a tree. A whole number is written without a fraction. */
-    public static Object decimal(double value) {
-        return value == (int) value
-                ? (Object) (int) value
-                : new BigDecimal(BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());
-    }
-
     /** Serializes a value as compact UTF-8. */
     public static byte[] write(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    @SuppressWarnings("serial")
-    private static final class Records extends JacksonAnnotationIntrospector {
-        @Override
-        public @Nullable Object findNamingStrategy(AnnotatedClass type) {
-            return type.getType().isTypeOrSubTypeOf(JsonRecord.Capitalized.class)
-                    ? PropertyNamingStrategies.UPPER_CAMEL_CASE
-                    : null;
-        }
-
-        @Override
-        public String @Nullable [] findSerializationPropertyOrder(AnnotatedClass type) {
-            RecordComponent[] components = type.getRawType().getRecordComponents();
-            return components == null
-                    ? null
-                    : Stream.of(components).map(RecordComponent::getName).toArray(String[]::new);
-        }
-
-        @Override
-        public JsonInclude.Value findPropertyInclusion(Annotated member) {
-            JsonMember former = member.getAnnotation(JsonMember.class);
-            JsonInclude.Value given = super.findPropertyInclusion(member);
-            return former != null && former.omitEmpty() ? given.withValueInclusion(Include.NON_EMPTY) : given;
         }
     }
 

@@ -2,26 +2,20 @@ package io.fastdp.base.json;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
+import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
-import com.google.common.primitives.Primitives;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,26 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class JsonField {
     /** Longer values are truncated in error messages. */
     private static final int MAX_SHOWN = 60;
-
-    private static final Map<Class<?>, String> EXPECTED = Map.of(
-            Boolean.class,
-            "true or false",
-            Integer.class,
-            "an integer",
-            Long.class,
-            "an integer",
-            Double.class,
-            "a number",
-            Collection.class,
-            "a list",
-            Map.class,
-            "an object",
-            JsonRecord.class,
-            "an object",
-            InetAddress.class,
-            "an IP address",
-            Instant.class,
-            "a time");
 
     private final @Nullable JsonField parent;
     private final String name;
@@ -81,33 +55,6 @@ public final class JsonField {
     /** Parses a JSON object. */
     public static JsonField parse(byte[] json) throws IOException {
         return root(Json.read(json));
-    }
-
-    /**
-     * Parses a JSON object with lists that are too large to hold as a tree. The elements of the named top-level lists
-     * are passed to their consumers one at a time, and those lists are empty in the result.
-     */
-    public static JsonField parse(byte[] json, Map<String, Consumer<JsonField>> streamed) throws IOException {
-        Map<String, Object> members = new LinkedHashMap<>();
-        JsonField root = root(members);
-        try (JsonParser parser = Json.MAPPER.createParser(json)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("not a JSON object");
-            }
-            for (String member = parser.nextFieldName(); member != null; member = parser.nextFieldName()) {
-                Consumer<JsonField> consumer = streamed.get(member);
-                if (parser.nextToken() != JsonToken.START_ARRAY || consumer == null) {
-                    members.put(member, Json.MAPPER.readValue(parser, Object.class));
-                    continue;
-                }
-                members.put(member, List.of());
-                JsonField list = root.get(member);
-                for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
-                    consumer.accept(new JsonField(list, "", i, Json.MAPPER.readValue(parser, Object.class)));
-                }
-            }
-        }
-        return root;
     }
 
     /** Returns a member of this object. Never throws: the member is missing if this is not an object. */
@@ -143,7 +90,7 @@ public final class JsonField {
 
     /** Reads a {@link JsonRecord}, or a type that its components may have. */
     public <T> T as(Class<T> type) {
-        return bind(type, false);
+        return type.cast(bind(Json.MAPPER.readerFor(type)));
     }
 
     /**
@@ -151,40 +98,34 @@ public final class JsonField {
      * collection is skipped. It still throws for a required type that has no empty value, such as an enum or an address.
      */
     public <T> T asLenient(Class<T> type) {
-        return bind(type, true);
+        return type.cast(bind(Json.MAPPER.readerFor(type).withAttribute(JsonLenient.class, true)));
     }
 
-    private <T> T bind(Class<T> type, boolean isLenient) {
+    private Object bind(ObjectReader reader) {
         try (TokenBuffer tokens = new TokenBuffer(Json.MAPPER, false)) {
             Json.MAPPER.writeValue(tokens, value());
-            return Json.MAPPER
-                    .readerFor(type)
-                    .withAttribute(JsonLenient.class, isLenient)
-                    .readValue(tokens.asParser());
+            return reader.readValue(tokens.asParser());
         } catch (JsonMappingException e) {
-            JsonField field = this;
-            for (JsonMappingException.Reference step : e.getPath()) {
-                field = step.getFieldName() == null
-                        ? field.list().get(step.getIndex())
-                        : field.get(step.getFieldName());
-            }
-            throw e instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
-                    ? field.wrong(describe(Primitives.wrap(mismatch.getTargetType())))
-                    : field.invalid("is invalid: " + (e.getCause() == null ? e : e.getCause()).getMessage());
+            throw CheckedDeserializer.expected(e)
+                    .map(at(e)::wrong)
+                    .orElseGet(() -> at(e).invalid(CheckedDeserializer.cause(e)));
         } catch (IOException e) {
             throw invalid("is invalid: " + e.getMessage());
         }
     }
 
-    private static String describe(Class<?> type) {
-        if (type.isEnum()) {
-            return "one of " + List.of(type.getEnumConstants());
+    /** Returns the field at which binding this one failed. */
+    JsonField at(JsonMappingException failure) {
+        JsonField field = this;
+        for (JsonMappingException.Reference step : failure.getPath()) {
+            field = step.getFieldName() == null ? field.element(step.getIndex()) : field.get(step.getFieldName());
         }
-        return EXPECTED.entrySet().stream()
-                .filter(each -> each.getKey().isAssignableFrom(type))
-                .map(Map.Entry::getValue)
-                .findFirst()
-                .orElse("text");
+        return field;
+    }
+
+    private JsonField element(int position) {
+        return new JsonField(
+                this, "", position, value instanceof List<?> list ? Iterables.get(list, position, null) : null);
     }
 
     @JsonValue
@@ -201,16 +142,11 @@ public final class JsonField {
                 .toList();
     }
 
-    /** Returns another value with the same path. */
-    JsonField withValue(Object replacement) {
-        return new JsonField(parent, name, index, replacement);
-    }
-
     /** Returns a copy of this object in which a member has the given value. */
     public JsonField with(String member, Object replacement) {
         Map<String, Object> copy = new LinkedHashMap<>(members());
         copy.put(member, replacement);
-        return withValue(copy);
+        return new JsonField(parent, name, index, copy);
     }
 
     /** Reads an optional field: empty if it is missing, otherwise the reader's result. */
@@ -248,13 +184,6 @@ public final class JsonField {
         return number;
     }
 
-    public double doubleValue() {
-        if (digits().isEmpty()) {
-            throw wrong("a number");
-        }
-        return Double.parseDouble(digits());
-    }
-
     private String digits() {
         return value instanceof Number ? value.toString() : "";
     }
@@ -264,11 +193,7 @@ public final class JsonField {
         if (!(value instanceof List<?> list)) {
             throw wrong("a list");
         }
-        List<JsonField> elements = new ArrayList<>(list.size());
-        for (Object element : list) {
-            elements.add(new JsonField(this, "", elements.size(), element));
-        }
-        return elements;
+        return IntStream.range(0, list.size()).mapToObj(this::element).toList();
     }
 
     /** Reads each element of a required list. */
@@ -288,13 +213,7 @@ public final class JsonField {
 
     /** Returns the member names of an object that may be missing, in document order. */
     public List<String> keys() {
-        if (value instanceof Map<?, ?> object) {
-            return object.keySet().stream().map(String::valueOf).toList();
-        }
-        if (value != null) {
-            throw wrong("an object");
-        }
-        return List.of();
+        return value == null ? List.of() : List.copyOf(members().keySet());
     }
 
     /** Returns the untyped members of a required object. */

@@ -22,7 +22,7 @@ class JsonFieldTest {
         assertThat(a.get("s").string()).isEqualTo("x");
         assertThat(a.get("i").intValue()).isEqualTo(-7);
         assertThat(a.get("l").longValue()).isEqualTo(9007199254740993L);
-        assertThat(a.get("d").doubleValue()).isEqualTo(15.0);
+        assertThat(a.get("d").as(Double.class)).isEqualTo(15.0);
         assertThat(a.get("b").booleanValue()).isTrue();
         assertThat(root.get("n").list(JsonField::intValue)).containsExactly(1, 2);
     }
@@ -43,7 +43,7 @@ class JsonFieldTest {
         JsonField root = parse("{'quoted': '80', 'fraction': 1.5, 'large': 2147483648}");
 
         assertThatThrownBy(root.get("quoted")::intValue).hasMessage("quoted is \"80\", not an integer");
-        assertThatThrownBy(root.get("quoted")::doubleValue).hasMessage("quoted is \"80\", not a number");
+        assertThatThrownBy(() -> root.get("quoted").as(Double.class)).hasMessage("quoted is \"80\", not a number");
         assertThatThrownBy(root.get("fraction")::longValue).hasMessage("fraction is 1.5, not an integer");
         assertThatThrownBy(root.get("large")::intValue).hasMessage("large is 2147483648, not a 32-bit integer");
         assertThatThrownBy(root.get("large")::booleanValue).hasMessage("large is 2147483648, not true or false");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -16,14 +15,6 @@ class JsonTest {
         byte[] json = "{\"b\":[1.50,18446744073709551616,1E+400,null,true,{}],\"a\":\"<é>\"}".getBytes(UTF_8);
 
         assertThat(Json.write(Json.read(json))).isEqualTo(json);
-    }
-
-    @Test
-    void unwantedFieldsAreSkipped() throws IOException {
-        byte[] json = "{\"a\":[{\"x\":1,\"y\":{\"x\":2}}],\"b\":[3]}".getBytes(UTF_8);
-
-        assertThat(JsonWriter.compact(Json.read(json, JsonFieldFilter.of("a.x"))))
-                .isEqualTo("{\"a\":[{\"x\":1}]}");
     }
 
     @Test
@@ -45,17 +36,23 @@ class JsonTest {
     }
 
     @Test
-    void streamedListsAreNotRetainedAndKeepTheirPaths() throws IOException {
-        List<String> seen = new ArrayList<>();
-
-        JsonField root = JsonField.parse(
-                "{\"big\":[{\"n\":1},{\"n\":2}],\"small\":[3]}".getBytes(UTF_8),
-                Map.of(
-                        "big",
-                        each -> seen.add(
-                                each.get("n").path() + "=" + each.get("n").intValue())));
-
-        assertThat(seen).containsExactly("big[0].n=1", "big[1].n=2");
-        assertThat(JsonWriter.compact(root.value())).isEqualTo("{\"big\":[],\"small\":[3]}");
+    void aRecordIsBoundDirectlyToBytes() throws IOException {
+        assertThat(Json.read("{\"ports\":[1,2]}".getBytes(UTF_8), Ports.class).ports())
+                .containsExactly(1, 2);
+        assertThatThrownBy(() -> Json.read("{\"ports\":[1,null]}".getBytes(UTF_8), Ports.class))
+                .hasMessage("ports[1] is missing or not an integer");
     }
+
+    @Test
+    void strictParsingSkipsAByteOrderMark() throws IOException {
+        assertThat(Json.readStrict("\ufeff{\"a\":\"é\"}")).isEqualTo(Map.of("a", "é"));
+    }
+
+    @Test
+    void aTypographicQuoteIsNamed() {
+        assertThatThrownBy(() -> Json.readStrict("{\u201ca\u201d:1}")).hasMessageContaining("\u201c");
+        assertThatThrownBy(() -> Json.readStrict("{\"a\":\u201cb\u201d}")).hasMessageContaining("\u201c");
+    }
+
+    private record Ports(List<Integer> ports) implements JsonRecord {}
 }

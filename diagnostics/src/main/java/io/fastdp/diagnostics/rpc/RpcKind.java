@@ -2,9 +2,11 @@ package io.fastdp.diagnostics.rpc;
 
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -49,8 +51,8 @@ public record RpcKind<Q extends JsonRecord, R extends JsonRecord>(
 
     /** Returns the JSON object that is sent for a request. */
     public JsonField arguments(Q request) {
-        JsonObject members = JsonObject.of(request);
-        return JsonField.root((step.isEmpty() ? members : members.with("step", step)).entries());
+        JsonField members = JsonField.root(JsonWriter.outline(request, false));
+        return step.isEmpty() ? members : members.with("step", step);
     }
 
     public Q readRequest(JsonField arguments) {
@@ -66,11 +68,11 @@ public record RpcKind<Q extends JsonRecord, R extends JsonRecord>(
         if (depth > MAX_DEPTH) {
             return Json.NULL;
         } else if (field.isObject()) {
-            JsonObject object = new JsonObject();
+            Map<String, Object> object = new LinkedHashMap<>();
             field.keys()
                     .forEach(key ->
-                            object.with(LogMessageFormatter.singleLine(key), sanitize(field.get(key), depth + 1)));
-            return object.entries();
+                            object.put(LogMessageFormatter.singleLine(key), sanitize(field.get(key), depth + 1)));
+            return object;
         } else if (field.isList()) {
             return field.list(element -> sanitize(element, depth + 1));
         } else if (field.isString()) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.rpc.RpcMessage.MalformedMessageException;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class RpcMessageTest {
     private static final Map<String, Object> CONTENT =
-            Map.of("kind", "trace", "arguments", Map.of("ports", List.of(Json.decimal(80)), "to", "10.32.0.1\u001b"));
+            Map.of("kind", "trace", "arguments", Map.of("ports", List.of(80), "to", "10.32.0.1\u001b"));
 
     @Test
     void whatWasWrittenIsRead() throws MalformedMessageException {

@@ -2,7 +2,6 @@ package io.fastdp.diagnostics.trace;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
@@ -26,9 +25,9 @@ class TraceRpcHandlerTest {
             "source", "10.32.0.1",
             "destination", "10.32.0.2",
             "underlay", "172.17.0.11",
-            "protocol", Json.decimal(17),
-            "sourcePort", Json.decimal(61_000),
-            "port", Json.decimal(53),
+            "protocol", 17,
+            "sourcePort", 61_000,
+            "port", 53,
             "mark", "c0ffee"));
 
     private void assertRefused(String reason) {
@@ -40,7 +39,7 @@ class TraceRpcHandlerTest {
 
     @Test
     void packetsOfApplicationsAreNotCaptured() {
-        question.put("sourcePort", Json.decimal(40_000));
+        question.put("sourcePort", 40_000);
 
         assertRefused("does not describe a probe packet");
     }

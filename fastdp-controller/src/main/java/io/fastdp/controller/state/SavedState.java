@@ -1,10 +1,14 @@
 package io.fastdp.controller.state;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.JsonLenient;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.endpoints.EndpointClaim;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.ForwardingState;
@@ -54,19 +58,31 @@ public record SavedState(
             String nextHop,
             String unicastFrom,
             String broadcastFrom,
-            List<String> broadcastTo) {}
+            @JsonSetter(nulls = Nulls.FAIL) List<String> broadcastTo)
+            implements JsonRecord {}
 
     /** See {@link RoutingTable.Relay}. */
-    public record Relay(String source, String destination, String from, String to) {}
+    public record Relay(String source, String destination, String from, String to) implements JsonRecord {}
 
     /** See {@link NeighbourPaths.Kept}. Files of older versions lack {@code encrypted}; their paths were not encrypted. */
-    public record Path(String peer, String local, String remote, int udpPort, boolean encrypted) {}
+    public record Path(
+            String peer,
+            String local,
+            String remote,
+            int udpPort,
+            @JsonLenient boolean encrypted) implements JsonRecord {}
 
     /** See {@link KnownPeers.Entry}; {@code address} is empty if there is none. */
-    public record KnownPeer(String name, String nickName, String address) {}
+    public record KnownPeer(String name, String nickName, String address) implements JsonRecord {}
 
     /** See {@link EndpointClaim}. */
-    public record ClaimEntry(String peer, String mac, long version, boolean present, List<String> addresses) {}
+    public record ClaimEntry(
+            String peer,
+            String mac,
+            long version,
+            @JsonLenient boolean present,
+            @JsonSetter(nulls = Nulls.FAIL) List<String> addresses)
+            implements JsonRecord {}
 
     /** Takes a snapshot of a running agent's state. */
     public static SavedState of(ForwardingState state, EndpointClaims claims) {

@@ -54,8 +54,6 @@ record NetworkConfig(
     static final String WEAVE_IPAM = "weave-ipam";
     /** The {@code ipam.type} of an interface without an address. */
     private static final String NO_IPAM = "none";
-    /** Some Windows editors write this at the start of a file. */
-    private static final String BYTE_ORDER_MARK = "\ufeff";
 
     private static final ImmutableSet<String> IPAM_ONLY_FIELDS = ImmutableSet.of(
             "cniVersion", "name", "ipam", "runtimeConfig", "args", "dns", "prevResult", VALID_ATTACHMENTS);
@@ -148,7 +146,7 @@ record NetworkConfig(
     static JsonField object(String what, String text) throws CniException {
         JsonField root;
         try {
-            root = JsonField.root(Json.readStrict(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text));
+            root = JsonField.root(Json.readStrict(text));
         } catch (IOException e) {
             throw new CniException(Code.DECODING_FAILED, what + " is not valid JSON: " + e.getMessage(), e);
         }

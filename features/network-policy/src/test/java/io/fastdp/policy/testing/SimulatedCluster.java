@@ -2,7 +2,6 @@ package io.fastdp.policy.testing;
 
 import static io.fastdp.policy.testing.StateFeeder.feed;
 
-import io.fastdp.base.json.Json;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.NamespacedName;
@@ -252,7 +251,7 @@ public final class SimulatedCluster {
         List<Object> ports = new ArrayList<>();
         for (Map<String, Object> port : objects(pod, "ports")) {
             Map<String, Object> served = new HashMap<>(port);
-            served.put("containerPort", Json.decimal(Integer.parseInt(String.valueOf(port.getOrDefault("port", 0)))));
+            served.put("containerPort", Integer.parseInt(String.valueOf(port.getOrDefault("port", 0))));
             ports.add(served);
         }
         Map<String, Object> status = new HashMap<>(Map.of("phase", text(pod, "phase")));

@@ -3,8 +3,8 @@ package io.fastdp.kubernetes.api;
 import static io.fastdp.kubernetes.api.ApiServerClient.encoded;
 
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonFieldFilter;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.kubernetes.objects.JsonFieldFilter;
 import io.fastdp.kubernetes.objects.ObjectList;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.fastdp.kubernetes.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonFieldFilter;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.kubernetes.api.ApiHttpClient.Request;
+import io.fastdp.kubernetes.objects.JsonFieldFilter;
+import io.fastdp.kubernetes.objects.JsonTreeBuilder;
 import io.fastdp.kubernetes.objects.NodeObject;
 import io.fastdp.kubernetes.objects.ObjectList;
 import io.fastdp.kubernetes.objects.ObjectMeta;
@@ -362,7 +362,7 @@ public final class ApiServerClient {
     <T> T get(String what, String target, JsonFieldFilter wanted, Class<T> type) throws ApiException {
         byte[] body = client.execute(Request.get(what, target));
         try {
-            return JsonField.root(Json.read(body, wanted)).asLenient(type);
+            return JsonField.root(JsonTreeBuilder.read(body, wanted)).asLenient(type);
         } catch (IOException e) {
             throw ApiException.unreadable(what, e);
         }

@@ -2,8 +2,8 @@ package io.fastdp.kubernetes.api;
 
 import static io.fastdp.kubernetes.api.ApiServerClient.encoded;
 
-import io.fastdp.base.json.JsonFieldFilter;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.kubernetes.objects.JsonFieldFilter;
 import io.fastdp.kubernetes.objects.NodeObject;
 import io.fastdp.kubernetes.objects.ObjectList;
 import io.fastdp.kubernetes.objects.ObjectMeta;

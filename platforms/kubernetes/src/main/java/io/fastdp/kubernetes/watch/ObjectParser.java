@@ -1,14 +1,11 @@
 package io.fastdp.kubernetes.watch;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.async.ByteArrayFeeder;
-import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonFieldFilter;
-import io.fastdp.base.json.JsonTreeBuilder;
+import io.fastdp.kubernetes.objects.JsonFieldFilter;
+import io.fastdp.kubernetes.objects.JsonTreeBuilder;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +14,6 @@ import org.jspecify.annotations.Nullable;
  * caller marks the end of each object, so a malformed or oversized one does not affect the next. Not thread-safe.
  */
 final class ObjectParser {
-    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .streamReadConstraints(Json.LIMITS)
-            .build();
     /**
      * The parser is replaced regularly because it caches all field names, and a pod's managed fields contain its
      * address.
@@ -93,7 +86,7 @@ final class ObjectParser {
     private JsonParser parser() throws IOException {
         JsonParser present = parser;
         if (present == null) {
-            present = FACTORY.createNonBlockingByteArrayParser();
+            present = JsonTreeBuilder.FACTORY.createNonBlockingByteArrayParser();
             parser = present;
         }
         return present;

@@ -1,7 +1,7 @@
 package io.fastdp.kubernetes.watch;
 
-import io.fastdp.base.json.JsonFieldFilter;
 import io.fastdp.kubernetes.api.ApiServerClient;
+import io.fastdp.kubernetes.objects.JsonFieldFilter;
 import java.util.List;
 import java.util.stream.Stream;
 

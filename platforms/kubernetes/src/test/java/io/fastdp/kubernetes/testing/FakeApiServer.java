@@ -475,7 +475,7 @@ public final class FakeApiServer implements Closeable {
     }
 
     private static Map<String, Object> status(int code, String message) {
-        return Map.of("kind", "Status", "status", "Failure", "code", Json.decimal(code), "message", message);
+        return Map.of("kind", "Status", "status", "Failure", "code", code, "message", message);
     }
 
     private static void reply(HttpExchange exchange, int status, Map<String, Object> object) throws IOException {

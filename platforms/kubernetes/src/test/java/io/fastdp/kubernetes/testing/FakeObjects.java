@@ -1,6 +1,5 @@
 package io.fastdp.kubernetes.testing;
 
-import io.fastdp.base.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -150,7 +149,7 @@ final class FakeObjects {
             String next = resource + "-" + page.revision() + "-" + left.size();
             pages.put(next, new Page(page.revision(), left));
             metadata.put("continue", next);
-            metadata.put("remainingItemCount", Json.decimal(left.size()));
+            metadata.put("remainingItemCount", left.size());
         }
         Map<String, Object> list = new LinkedHashMap<>();
         list.put("kind", "List");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonFieldFilter;
+import io.fastdp.kubernetes.objects.JsonFieldFilter;
 import io.fastdp.kubernetes.testing.JsonTrees;
 import java.io.IOException;
 import java.io.InputStream;

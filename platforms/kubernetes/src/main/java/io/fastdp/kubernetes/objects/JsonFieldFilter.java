@@ -1,4 +1,4 @@
-package io.fastdp.base.json;
+package io.fastdp.kubernetes.objects;
 
 import java.util.ArrayList;
 import java.util.Collection;

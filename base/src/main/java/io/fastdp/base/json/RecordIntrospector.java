@@ -1,78 +1,92 @@
 package io.fastdp.base.json;
 
+import static com.fasterxml.jackson.databind.PropertyNamingStrategies.UPPER_CAMEL_CASE;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
-import com.fasterxml.jackson.databind.deser.Deserializers;
 import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
-import com.fasterxml.jackson.databind.ser.Serializers;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Primitives;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.net.InetAddress;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds the types that are no {@link JsonRecord} to the text that {@code toString} returns. To be read, such a type is
- * an enum, an {@code InetAddress} or an {@code Instant}, or has a static method {@code parse(String)}.
+ * Names and orders the members of a {@link JsonRecord}, and binds all other types to the text that {@code toString}
+ * returns. To be read, such a type is an enum, an {@code InetAddress} or an {@code Instant}, or has a static method
+ * {@code parse(String)}.
  */
 @SuppressWarnings("serial")
-final class TextValues extends SimpleModule {
-    @Override
-    public void setupModule(SetupContext context) {
-        context.addSerializers(new Serializers.Base() {
-            @Override
-            public @Nullable JsonSerializer<?> findSerializer(
-                    SerializationConfig config, JavaType type, BeanDescription bean) {
-                return isText(type) ? new Writer(false) : null;
-            }
-        });
-        context.addDeserializers(new Deserializers.Base() {
-            @Override
-            public @Nullable JsonDeserializer<?> findBeanDeserializer(
-                    JavaType type, DeserializationConfig config, BeanDescription bean) {
-                return isText(type) ? new Reader(type.getRawClass(), null) : null;
-            }
+final class RecordIntrospector extends JacksonAnnotationIntrospector {
+    private static final List<Class<?>> NOT_TEXT = List.of(
+            JsonRecord.class,
+            JsonField.class,
+            JsonSerializable.class,
+            String.class,
+            Number.class,
+            Boolean.class,
+            Collection.class,
+            Map.class,
+            Optional.class);
 
-            @Override
-            public JsonDeserializer<?> findEnumDeserializer(
-                    Class<?> type, DeserializationConfig config, BeanDescription bean) {
-                return new Reader(type, null);
-            }
-        });
+    @Override
+    public @Nullable Object findNamingStrategy(AnnotatedClass type) {
+        return JsonRecord.Capitalized.class.isAssignableFrom(type.getRawType()) ? UPPER_CAMEL_CASE : null;
     }
 
-    private static boolean isText(JavaType type) {
-        return !type.isJavaLangObject()
-                && !type.isReferenceType()
-                && Stream.of(
-                                JsonRecord.class,
-                                JsonField.class,
-                                JsonSerializable.class,
-                                String.class,
-                                Number.class,
-                                Boolean.class)
-                        .noneMatch(other -> other.isAssignableFrom(Primitives.wrap(type.getRawClass())));
+    @Override
+    public String @Nullable [] findSerializationPropertyOrder(AnnotatedClass type) {
+        RecordComponent[] all = type.getRawType().getRecordComponents();
+        return all == null ? null : Stream.of(all).map(RecordComponent::getName).toArray(String[]::new);
+    }
+
+    @Override
+    public JsonInclude.Value findPropertyInclusion(Annotated member) {
+        JsonMember former = member.getAnnotation(JsonMember.class);
+        JsonInclude.Value given = super.findPropertyInclusion(member);
+        return former != null && former.omitEmpty() ? given.withValueInclusion(JsonInclude.Include.NON_EMPTY) : given;
+    }
+
+    @Override
+    public Object findSerializer(Annotated target) {
+        return isText(target) ? new Writer(false) : super.findSerializer(target);
+    }
+
+    @Override
+    public Object findDeserializer(Annotated target) {
+        return isText(target)
+                ? new CheckedDeserializer(new Reader(target.getRawType(), null))
+                : super.findDeserializer(target);
+    }
+
+    private static boolean isText(Annotated target) {
+        return target instanceof AnnotatedClass
+                && target.getRawType() != Object.class
+                && NOT_TEXT.stream().noneMatch(other -> other.isAssignableFrom(Primitives.wrap(target.getRawType())));
     }
 
     private static @Nullable JsonCode codeOf(@Nullable BeanProperty property) {

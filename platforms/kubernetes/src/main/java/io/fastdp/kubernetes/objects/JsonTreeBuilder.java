@@ -1,7 +1,10 @@
-package io.fastdp.base.json;
+package io.fastdp.kubernetes.objects;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.fastdp.base.json.Json;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * parser. Unwanted fields are skipped and take no memory. Not thread-safe.
  */
 public final class JsonTreeBuilder {
+    public static final JsonFactory FACTORY = new JsonFactoryBuilder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .streamReadConstraints(Json.LIMITS)
+            .build();
+
     /** The usual number of wanted fields of an object. */
     private static final int INITIAL_CAPACITY = 4;
 
@@ -37,6 +45,17 @@ public final class JsonTreeBuilder {
 
     public JsonTreeBuilder(JsonFieldFilter wanted) {
         this.wanted = wanted;
+    }
+
+    /** Parses a whole object. */
+    public static Map<String, Object> read(byte[] text, JsonFieldFilter wanted) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(text)) {
+            JsonTreeBuilder built = new JsonTreeBuilder(wanted);
+            do {
+                parser.nextToken(); // throws at the end of the input if a container is open
+            } while (!built.add(parser));
+            return built.take();
+        }
     }
 
     /**
