@@ -21,7 +21,7 @@ class RemoteOwnersTest {
     private static final PeerName NODE = PeerName.of(2);
 
     @Test
-    void aNodeOfAnEarlierReleaseOwnsItsBridgesAndItsDerivedAddresses() {
+    void aNodeWithoutAnAnnouncementOwnsItsBridgesAndItsDerivedAddresses() {
         EndpointClaims claims = EndpointClaims.NONE
                 .merge(List.of(
                         claim("00:00:00:00:00:02", "10.32.0.1"),

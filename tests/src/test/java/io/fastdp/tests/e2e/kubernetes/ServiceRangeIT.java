@@ -123,7 +123,7 @@ class ServiceRangeIT {
 
     @Thorough
     @Test
-    void operatorsRoutesWinOverThoseOfThisAndOfEarlierReleases() throws IOException {
+    void operatorsRoutesWinOverThoseOfTheAgent() throws IOException {
         String ipv6 = "fd00:32::a2c:0/112";
         putRange(first, "kubernetes", K3S, ipv6);
         onNode("ip link add private type veth peer name far; ip link set private up; ip link set far up");
@@ -137,17 +137,6 @@ class ServiceRangeIT {
         assertThat(chosen.get()).doesNotContain("weave");
         assertThat(first.node().fastdp("doctor").output()).isNotEmpty().doesNotContain("overlaps");
 
-        first.agent().stop();
-        onNode("ip route flush proto 119; ip -6 route flush proto 119");
-        onNode("ip route add " + K3S + " dev weave proto 119; ip route add " + ipv6 + " dev weave proto 119");
-        assertThat(chosen.get()).doesNotContain("private");
-        start(first, "IPALLOC_RANGE6=fd00:32::/64");
-
-        Await.until(
-                "the operator's routes to win",
-                Lab.COMMAND_LIMIT,
-                ours,
-                () -> !chosen.get().contains("weave"));
         assertThat(ours.get()).hasLineCount(2);
         onNode("ip route add " + K3S + " dev far; ip route add " + ipv6 + " dev far");
         assertThat(chosen.get()).doesNotContain("weave", "private");
