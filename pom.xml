@@ -21,6 +21,8 @@
     <module>firewall</module>
     <module>features/network-policy</module>
     <module>fastdp-controller</module>
+    <module>diagnostics</module>
+    <module>features/api</module>
     <module>features/dns</module>
     <module>features/direct-routing</module>
     <module>features/source-guard</module>
@@ -31,7 +33,6 @@
     <module>features/guests</module>
     <module>platforms/cni</module>
     <module>platforms/docker</module>
-    <module>diagnostics</module>
     <module>features/flows</module>
     <module>agent</module>
     <module>tests</module>
@@ -162,6 +163,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>guests</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>feature-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -100,6 +100,10 @@
       <artifactId>diagnostics</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>feature-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

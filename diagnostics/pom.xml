@@ -40,14 +40,6 @@
       <artifactId>fastdp-controller</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>direct-routing</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>multicast</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

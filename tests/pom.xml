@@ -240,6 +240,11 @@
       <artifactId>slf4j-api</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>feature-api</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

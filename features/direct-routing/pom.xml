@@ -37,6 +37,14 @@
       <artifactId>fastdp-controller</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>diagnostics</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>feature-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -45,8 +53,22 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>netlink</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>diagnostics</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

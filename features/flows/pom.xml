@@ -45,12 +45,24 @@
       <artifactId>diagnostics</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>ipam</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>feature-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
     </dependency>
   </dependencies>
 

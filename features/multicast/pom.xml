@@ -37,12 +37,32 @@
       <artifactId>fastdp-controller</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>ipam</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>diagnostics</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>feature-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -53,6 +73,12 @@
     <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>fastdp-controller</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>diagnostics</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -3,15 +3,17 @@ package io.fastdp.agent;
 import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.HostBridge;
-import io.fastdp.agent.feature.Feature;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.datapath.BridgeState;
+import io.fastdp.controller.gateway.RoutedFilter;
 import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.neighbour.LocalEndpointWatch;
 import io.fastdp.controller.ports.PortGuard;
 import io.fastdp.controller.startup.AdoptedState;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.Node;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.IOException;
 import java.util.List;
@@ -26,7 +28,8 @@ record Activation(AgentContext agent, AgentCore core) {
     void run(AdoptedState adopted) throws IOException {
         HostBridge host = core.host().bridge();
         List<String> targets = adopted.targets(agent.config.mesh());
-        agent.features.instances().forEach(each -> each.prepare(core));
+        Node node = new AgentNode(core, agent.config, agent.features.cache());
+        agent.features.startups().forEach(each -> each.prepare(node));
         adopted.kernel().takeover().run();
         core.programmer().start(adopted.ipsec());
         Optional<IpamIntegration> addresses = core.forwarding().addresses();
@@ -47,11 +50,16 @@ record Activation(AgentContext agent, AgentCore core) {
                 agent.problems));
         startForwarding(ports);
         ports.start();
-        for (Feature.Instance<?> each : agent.features.instances()) {
-            each.start(core);
-        }
+        core.programmer()
+                .every(
+                        RoutedFilter.AUDIT_INTERVAL,
+                        "the filter of routed connections",
+                        () -> host.gateway()
+                                .maintainRoutedFilter(
+                                        host.attacher(), host.attached().lastPublished()));
+        agent.features.start(node);
         core.mesh().start();
-        agent.features.instances().forEach(each -> each.onMeshStarted(core));
+        agent.features.instances().forEach(Feature.Instance::onMeshStarted);
         core.mesh().connectWhenKnown(targets).thenAccept(errors -> errors.forEach(this::reportInvalidTarget));
     }
 

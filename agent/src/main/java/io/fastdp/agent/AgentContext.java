@@ -1,16 +1,18 @@
 package io.fastdp.agent;
 
-import io.fastdp.agent.feature.FeatureContext;
-import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.diagnostics.DockerRuntime;
+import io.fastdp.agent.feature.RunningFeatures;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.OpenProblems;
+import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.kernel.IpsecSetup;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.loop.EventQueue;
-import io.fastdp.ebpf.ConnectionCache;
+import io.fastdp.diagnostics.lookup.ContainerRuntime;
+import io.fastdp.feature.FeatureContext;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
@@ -31,8 +33,8 @@ final class AgentContext {
     final PeerName self;
     final StateFile stateFile;
     final IpsecSetup encryption;
-    final ConnectionCache cache;
-    final Features features;
+
+    final RunningFeatures features;
     final AlignedClock clock = AlignedClock.start();
     final EventQueue queue = new EventQueue();
     final ProgrammerCounters kernelCounters = new ProgrammerCounters();
@@ -55,8 +57,9 @@ final class AgentContext {
         this.self = PeerName.parse(config.identity().name().orElseThrow());
         this.stateFile = new StateFile(AgentFile.STATE.path(config.identity().dbPrefix()));
         this.encryption = new IpsecSetup(kernel, config.mesh());
-        this.cache = new ConnectionCache(kernel, problems);
-        this.features = new Features(new FeatureContext(config, self, kernel, clock, problems, cache, parts));
+
+        ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
+        this.features = new RunningFeatures(new FeatureContext(config, self, kernel, clock, problems, docker, parts));
     }
 
     /** Returns an action that restarts the agent in this process, with the peers that it now dials. */

@@ -16,7 +16,7 @@ import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.docker.DockerIntegration;
-import io.fastdp.fixed.reserved.Reservations;
+import io.fastdp.feature.Feature;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.net.InetAddress;
@@ -117,8 +117,8 @@ final class AgentFacade implements AgentControl {
     }
 
     @Override
-    public Optional<Reservations> reservations() {
-        return agent.get().flatMap(running -> running.features().control(Reservations.class));
+    public <S> Optional<Feature.Instance<S>> instance(Feature<?, S> feature) {
+        return agent.get().flatMap(running -> running.features().instance(feature));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.fastdp.agent;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.fastdp.agent.components.NodeDevices;
-import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.attach.Attacher;
@@ -17,6 +16,7 @@ import io.fastdp.controller.forwarding.DatapathPorts;
 import io.fastdp.controller.secondary.HostIsolation;
 import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.controller.startup.DeviceSetupContext;
+import io.fastdp.feature.Feature;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.netlink.NetlinkException;
@@ -57,7 +57,7 @@ record DeviceStage(
         if (isFirstStart) {
             removeStaleTables();
         }
-        agent.features.instances().forEach(Feature.Instance::stopPredecessor);
+        agent.features.startups().forEach(Feature.Startup::stopPredecessor);
         agent.encryption.closePort();
         Optional<HostIsolation> isolation = isolate();
         BridgeState bridge = setup.selector().select(setup.plan());
@@ -117,7 +117,7 @@ record DeviceStage(
 
     private PortHooks portHooks(BridgeState bridge) throws IOException {
         PortHooks hooks = PortHooks.NONE;
-        for (Feature.Instance<?> feature : agent.features.instances()) {
+        for (Feature.Startup<?> feature : agent.features.startups()) {
             hooks = feature.portHooks(bridge, hooks);
         }
         return hooks;

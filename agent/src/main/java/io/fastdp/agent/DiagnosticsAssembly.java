@@ -4,6 +4,7 @@ import io.fastdp.agent.diagnostics.DockerCheck;
 import io.fastdp.agent.diagnostics.DockerRuntime;
 import io.fastdp.agent.diagnostics.PolicyCounters;
 import io.fastdp.agent.diagnostics.VerifyTargets;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.http.InProcessDoctorClient;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Closer;
@@ -17,20 +18,18 @@ import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
 import io.fastdp.diagnostics.drops.DropsRpcHandler;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
-import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler;
-import io.fastdp.diagnostics.multicast.GroupView;
 import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
+import io.fastdp.diagnostics.trace.DirectRouteSource;
 import io.fastdp.diagnostics.trace.NextHopRpcHandler;
 import io.fastdp.diagnostics.trace.TraceRpcHandler;
 import io.fastdp.diagnostics.verify.VerifyRpcHandler;
-import io.fastdp.multicast.MulticastStatus;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.FeatureDiagnostics;
 import io.fastdp.netlink.NetlinkKernel;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Function;
 
 /** Connects the diagnostics to the agent: its doctor, and the handlers that answer other nodes. */
 final class DiagnosticsAssembly {
@@ -47,7 +46,8 @@ final class DiagnosticsAssembly {
                         HostResourceNames.of(config),
                         host,
                         extension.cniDirectories(),
-                        List.of(new DockerCheck(host), extension.runtimeCheck(host))),
+                        List.of(new DockerCheck(host), extension.runtimeCheck(host)),
+                        Features.diagnostics()),
                 config.mesh().password().isPresent());
     }
 
@@ -63,28 +63,33 @@ final class DiagnosticsAssembly {
         HostResourceNames names = HostResourceNames.of(config);
         StatusSource pages = new InProcessDoctorClient(agent);
         rpc.register(DoctorRpcHandler.KIND, findings);
-        Function<InetAddress, GroupView> groups = group ->
-                GroupView.of(group, extension.allowsMulticast(), agent.status().feature(MulticastStatus.class));
+        DirectRouteSource direct = Features.directPaths();
         VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
                 kernel,
                 agent.attachments().orElseThrow(),
                 () -> VerifyTargets.of(config, extension.service(), agent.status()),
                 rpc::isReachable,
                 pages,
-                rpc.self(),
-                groups));
-        tests.registerWith(rpc);
+                direct));
         ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
+        var served =
+                new FeatureDiagnostics.Agent(kernel, rpc, names.bridge(), docker, tests, extension.allowsMulticast());
+        Features.ALL.forEach(feature -> serve(feature, served, agent));
+        tests.registerWith(rpc);
         rpc.register(LookupRpcHandler.KIND, new LookupRpcHandler(kernel, names.bridge(), docker));
         rpc.register(NextHopRpcHandler.KIND, new NextHopRpcHandler(pages));
         rpc.register(
                 TraceRpcHandler.KIND,
-                new TraceRpcHandler(kernel, names, config.mesh().port(), docker, PolicyCounters::drops, pages));
-        new GroupTraceRpcHandler(kernel, names.bridge(), docker, groups).registerWith(rpc);
+                new TraceRpcHandler(kernel, names, config.mesh().port(), docker, PolicyCounters::drops, pages, direct));
+
         rpc.register(
                 CaptureRpcHandler.KIND,
                 new CaptureRpcHandler(kernel, names, "fastdp " + ProgramVersion.text(), docker));
         rpc.register(DropsRpcHandler.KIND, new DropsRpcHandler(kernel, names, docker, pages));
         rpc.register(BundleRpcHandler.KIND, new BundleRpcHandler(names.dbPrefix()));
+    }
+
+    private static <S> void serve(Feature<?, S> feature, FeatureDiagnostics.Agent served, AgentControl agent) {
+        feature.diagnostics().serve(served, () -> agent.instance(feature).flatMap(Feature.Instance::snapshot));
     }
 }

@@ -2,7 +2,6 @@ package io.fastdp.agent;
 
 import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.NodeDevices;
-import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.status.CounterCollector;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
@@ -29,6 +28,7 @@ import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.controller.state.StateWriter;
 import io.fastdp.diagnostics.events.ForwardingChangeLogger;
+import io.fastdp.feature.Feature;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.mesh.Mesh;

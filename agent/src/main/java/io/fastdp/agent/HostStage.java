@@ -4,7 +4,6 @@ import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.HostBridge;
 import io.fastdp.agent.components.HostServices;
 import io.fastdp.agent.components.NodeDevices;
-import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.controller.attach.AttachExecutor;
 import io.fastdp.controller.attach.AttachedContainers;
@@ -22,6 +21,7 @@ import io.fastdp.controller.startup.DeviceSetupContext;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
+import io.fastdp.feature.Feature;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
@@ -35,8 +35,15 @@ record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding)
     /** @param found the containers that are attached already */
     HostServices run(List<Attachment> found, HttpApi api) throws IOException {
         HostBridge bridge = bridge();
-        for (Feature.Instance<?> feature : agent.features.instances()) {
-            feature.beforeAdoption(forwarding, bridge, found);
+        var adoption = new Feature.Adoption(
+                forwarding.mesh(),
+                forwarding.loop()::state,
+                forwarding.programmer(),
+                bridge.attached(),
+                bridge.gateway(),
+                found);
+        for (Feature.Startup<?> feature : agent.features.startups()) {
+            feature.beforeAdoption(adoption);
         }
         bridge.attached().adopt(found);
         Optional<HostRulesReconciler> firewall = FirewallAssembly.start(

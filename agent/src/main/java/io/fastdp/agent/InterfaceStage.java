@@ -4,8 +4,6 @@ import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.HostBridge;
 import io.fastdp.agent.components.HostServices;
-import io.fastdp.agent.feature.Feature;
-import io.fastdp.agent.feature.FeatureContext;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.policy.PolicyContainers;
 import io.fastdp.agent.policy.PolicyFirewall;
@@ -23,6 +21,8 @@ import io.fastdp.controller.attach.AttachExecutor;
 import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.docker.DockerIntegration;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.FeatureContext;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyHost;
@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +68,7 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
                         agent.config.ipam(),
                         forwarding.known(),
                         forwarding.loop()::state,
-                        agent.cache::clear),
+                        agent.features.cache()::clear),
                 new PolicyFirewall(
                         core.host().firewall(),
                         () -> core.devices().setup().selector().restartIfWeaveNpcChanged(restart)),
@@ -88,7 +89,9 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
             hooks = hooks.withAdmission("the pod's network policies", pod -> enforced.admit(pod.hostIndex()));
         }
         var platform = new FeatureContext.Platform(
-                core.host().rpc(), agent.extension.podApi(), policies, agent.extension::isServiceAddress);
+                Stream.concat(agent.extension.podApi().stream(), policies.stream())
+                        .toList(),
+                agent.extension::isServiceAddress);
         for (Feature.Instance<?> feature : agent.features.instances()) {
             hooks = feature.attachmentHooks(platform, hooks);
         }

@@ -1,7 +1,7 @@
 package io.fastdp.agent;
 
 import io.fastdp.agent.components.AgentCore;
-import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.feature.RunningFeatures;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.StatusCollector;
@@ -27,7 +27,7 @@ record RunningAgent(
         Optional<PolicyControl> policies,
         Optional<DockerIntegration> docker,
         Optional<Cni> cni,
-        Features features,
+        RunningFeatures features,
         StatusCollector status,
         Runnable leave) {
     /** @param adds how long container runtimes have waited for interfaces */

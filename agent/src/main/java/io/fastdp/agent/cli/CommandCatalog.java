@@ -1,7 +1,6 @@
 package io.fastdp.agent.cli;
 
 import io.fastdp.agent.cli.help.AddressHelp;
-import io.fastdp.agent.cli.help.CommandHelp;
 import io.fastdp.agent.cli.help.ContainerHelp;
 import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.help.HelpFormatter;
@@ -9,7 +8,10 @@ import io.fastdp.agent.cli.help.KubernetesHelp;
 import io.fastdp.agent.cli.help.MeshHelp;
 import io.fastdp.agent.cli.help.NodeHelp;
 import io.fastdp.agent.cli.launch.LaunchUsage;
-import io.fastdp.agent.cli.terminal.Command;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.feature.FeatureCommands;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.CommandHelp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,13 +37,26 @@ final class CommandCatalog {
         List<CommandHelp> node = new ArrayList<>(NodeHelp.COMMANDS);
         node.add(0, LaunchUsage.help());
         return List.of(
-                new Group("Run a node", node),
-                new Group("Status and connections", MeshHelp.COMMANDS),
-                new Group("Containers and bridges", ContainerHelp.COMMANDS),
-                new Group("Addresses and names", AddressHelp.COMMANDS),
-                new Group("Troubleshooting", DiagnosticsHelp.COMMANDS),
-                new Group("Kubernetes and CNI", KubernetesHelp.COMMANDS),
-                new Group("About this program", NodeHelp.PROGRAM));
+                group("Run a node", node),
+                group("Status and connections", MeshHelp.COMMANDS),
+                group("Containers and bridges", ContainerHelp.COMMANDS),
+                group("Addresses and names", AddressHelp.COMMANDS),
+                group("Troubleshooting", DiagnosticsHelp.COMMANDS),
+                group("Kubernetes and CNI", KubernetesHelp.COMMANDS),
+                group("About this program", NodeHelp.PROGRAM));
+    }
+
+    /** Inserts the features' commands after the built-in ones that they name. */
+    private static Group group(String title, List<CommandHelp> builtIn) {
+        List<FeatureCommands.Listed> added = Features.commandHelp();
+        List<CommandHelp> commands = new ArrayList<>();
+        for (CommandHelp command : builtIn) {
+            commands.add(command);
+            added.stream()
+                    .filter(each -> each.after().equals(command.command()))
+                    .forEach(each -> commands.add(each.help()));
+        }
+        return new Group(title, commands);
     }
 
     static List<CommandHelp> commands() {
@@ -65,8 +80,9 @@ final class CommandCatalog {
         if (command.equals("launch")) {
             return Optional.of(LaunchUsage.text());
         }
+        String name = Command.named(command).map(Command::toString).orElse(command);
         return commands().stream()
-                .filter(each -> Command.named(command).equals(Optional.of(each.command())))
+                .filter(each -> each.name().equals(name))
                 .findFirst()
                 .map(HelpFormatter::help);
     }

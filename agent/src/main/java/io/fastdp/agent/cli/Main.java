@@ -2,7 +2,6 @@ package io.fastdp.agent.cli;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.AgentLifecycle;
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.container.AttachBridgeCommand;
 import io.fastdp.agent.cli.container.AttachCommands;
@@ -18,7 +17,6 @@ import io.fastdp.agent.cli.diagnostics.CaptureCommand;
 import io.fastdp.agent.cli.diagnostics.DoctorCommand;
 import io.fastdp.agent.cli.diagnostics.DropsCommand;
 import io.fastdp.agent.cli.diagnostics.EventsCommand;
-import io.fastdp.agent.cli.diagnostics.FlowsCommand;
 import io.fastdp.agent.cli.diagnostics.PolicyCommand;
 import io.fastdp.agent.cli.diagnostics.TraceCommand;
 import io.fastdp.agent.cli.diagnostics.VerifyCommand;
@@ -38,22 +36,21 @@ import io.fastdp.agent.cli.node.AgentCommands;
 import io.fastdp.agent.cli.node.HandBackCommand;
 import io.fastdp.agent.cli.node.IpamRingCommands;
 import io.fastdp.agent.cli.node.KubeRemoveCommand;
-import io.fastdp.agent.cli.node.MulticastStatusCommand;
 import io.fastdp.agent.cli.node.NewPasswordCommand;
 import io.fastdp.agent.cli.node.ResetCommand;
 import io.fastdp.agent.cli.node.ServiceCommand;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.agent.kubernetes.KubernetesIntegration;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
-import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
@@ -67,6 +64,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -186,7 +184,12 @@ public final class Main {
             case "--version" -> dispatch(Command.VERSION, arguments);
             case "env", "config" -> withoutProxy();
             case "bootstrap" -> new BootstrapCommand(console).run(arguments);
-            default -> dispatch(Command.named(name).orElseThrow(() -> unknown(name)), arguments);
+            default -> {
+                Optional<Command> builtIn = Command.named(name);
+                yield builtIn.isPresent()
+                        ? dispatch(builtIn.get(), arguments)
+                        : runFeature(name, arguments).orElseThrow(() -> unknown(name));
+            }
         };
     }
 
@@ -213,11 +216,18 @@ public final class Main {
             case RMPEER -> new IpamRingCommands(addresses(), console).removePeers(arguments);
             case VERSION -> agent().version(arguments);
             case DOCTOR ->
-                new DoctorCommand(environment, agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
-            case VERIFY -> new VerifyCommand(agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
+                new DoctorCommand(
+                                environment,
+                                CommandContext.agentAddress(environment),
+                                console,
+                                DoctorCommand.isTerminal())
+                        .run(arguments);
+            case VERIFY ->
+                new VerifyCommand(CommandContext.agentAddress(environment), console, DoctorCommand.isTerminal())
+                        .run(arguments);
             case DROPS -> new DropsCommand(client(), names(), console).run(arguments);
             case CAPTURE -> new CaptureCommand(client(), names(), console).run(arguments);
-            case TRACE -> new TraceCommand(client(), names(), console).run(arguments);
+            case TRACE -> trace(arguments);
             case DATAPATH -> new DatapathCommand(NetlinkKernel.host(), console).run(arguments);
             case SETUP_CNI -> setupCni(arguments);
             case KUBE_INIT -> kubeInit(arguments);
@@ -233,7 +243,7 @@ public final class Main {
                 new BundleCommand(client(), environment, Path.of(SetupCniCommand.CONFIG_DIRECTORY), console)
                         .run(arguments);
             case EVENTS -> new EventsCommand(client(), console).run(arguments);
-            case FLOWS -> new FlowsCommand(client(), System.in, console).run(arguments);
+
             case HAND_BACK -> new HandBackCommand(client(), console).run(arguments);
             case RESET -> reset(arguments);
             case BRIDGE_TYPE -> new BridgeInfoCommands(console).type(arguments);
@@ -357,10 +367,20 @@ public final class Main {
         return Path.of(System.getProperty("fastdp.home", "."), "bin", "fastdp-cni");
     }
 
+    /** Only a topic that is not built in loads the features. */
     private int status(List<String> arguments) throws UsageException, IOException {
-        return MulticastStatusCommand.handles(arguments)
-                ? new MulticastStatusCommand(client(), names().ofNode(), console).run(arguments)
-                : agent().status(arguments);
+        OptionalInt status =
+                AgentCommands.PAGES.containsAll(arguments) ? OptionalInt.empty() : runFeature("status", arguments);
+        return status.isPresent() ? status.getAsInt() : agent().status(arguments);
+    }
+
+    private int trace(List<String> arguments) throws UsageException, IOException {
+        OptionalInt status = runFeature("trace", arguments);
+        return status.isPresent() ? status.getAsInt() : new TraceCommand(client(), names(), console).run(arguments);
+    }
+
+    private OptionalInt runFeature(String name, List<String> arguments) throws UsageException, IOException {
+        return Features.run(name, arguments, new CommandContext(console, environment));
     }
 
     private AgentCommands agent() throws IOException {
@@ -380,14 +400,6 @@ public final class Main {
     }
 
     private AgentClient client() throws IOException {
-        return new AgentClient(agentAddress());
-    }
-
-    private ListenAddress agentAddress() throws IOException {
-        String given = environment.getOrDefault("WEAVE_HTTP_ADDR", "");
-        String text = given.isEmpty() ? LaunchFlag.HTTP_ADDR.defaultValue() : given;
-        return ListenAddress.parse(text)
-                .orElseThrow(() ->
-                        new IOException("WEAVE_HTTP_ADDR is \"" + text + "\": neither host:port nor an absolute path"));
+        return new AgentClient(CommandContext.agentAddress(environment));
     }
 }

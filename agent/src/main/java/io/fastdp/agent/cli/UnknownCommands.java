@@ -1,9 +1,8 @@
 package io.fastdp.agent.cli;
 
-import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
-import java.util.stream.Stream;
+import io.fastdp.feature.cli.CommandHelp;
 
 /**
  * Builds the error message for a command that fastdp does not have. For a Weave Net command, the message says what to
@@ -24,8 +23,8 @@ final class UnknownCommands {
                 ? "Unknown fastdp command '" + command + "'"
                         + SpellingSuggestion.of(
                                 command,
-                                Stream.of(Command.values())
-                                        .map(Command::toString)
+                                CommandCatalog.commands().stream()
+                                        .map(CommandHelp::name)
                                         .toList(),
                                 "'fastdp help' lists them")
                 : "fastdp has no command '" + command + "': " + instead;

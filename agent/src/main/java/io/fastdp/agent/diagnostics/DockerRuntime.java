@@ -48,12 +48,12 @@ public final class DockerRuntime implements ContainerRuntime {
                 .map(found -> new Inspected(found.id(), found.name(), found.pid()));
     }
 
-    /** Names the container behind a bridge port of the network plugin, even if that container is not running. */
-    public static Optional<String> nameOfEndpoint(Optional<Path> socket, String port) throws IOException {
-        if (socket.filter(Files::exists).isEmpty()) {
+    @Override
+    public Optional<String> nameOfEndpoint(String port) throws IOException {
+        if (!Files.exists(socket)) {
             return Optional.empty();
         }
-        return new DockerApi(socket.get(), TIMEOUT)
+        return new DockerApi(socket, TIMEOUT)
                 .ourEndpoints().stream()
                         .filter(each -> portsOf(each.id()).anyMatch(port::equals))
                         .map(DockerApi.NamedEndpoint::name)

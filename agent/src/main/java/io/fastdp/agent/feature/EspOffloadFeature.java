@@ -1,18 +1,20 @@
 package io.fastdp.agent.feature;
 
 import com.google.common.base.Suppliers;
-import io.fastdp.agent.components.AgentCore;
-import io.fastdp.agent.flag.FlagReader;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.offload.EspOffload;
 import io.fastdp.controller.offload.OffloadGuard;
 import io.fastdp.diagnostics.report.EspOffloadReport;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.Sections;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.FeatureContext;
+import io.fastdp.feature.Node;
+import io.fastdp.feature.flag.FlagReader;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +47,13 @@ final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, Esp
     }
 
     @Override
-    public Instance<EspOffloadReport> create(Settings settings, FeatureContext context) {
-        return new Running(settings, context);
+    public Startup<EspOffloadReport> startup(Settings settings, FeatureContext context) {
+        return new Starting(settings, context);
+    }
+
+    @Override
+    public Sections report(EspOffloadReport status, RouterReport router) {
+        return EspOffloadReport.SECTION.with(status);
     }
 
     @Override
@@ -54,23 +61,18 @@ final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, Esp
         return report.summary();
     }
 
-    @Override
-    public List<MetricSnapshot> metrics(EspOffloadReport report) {
-        return List.of();
-    }
-
-    private static final class Running implements Instance<EspOffloadReport> {
+    private static final class Starting implements Startup<EspOffloadReport> {
         private final Settings settings;
         private final FeatureContext context;
-        private volatile Optional<EspOffloadReport> report = Optional.empty();
+        private Optional<EspOffloadReport> report = Optional.empty();
 
-        private Running(Settings settings, FeatureContext context) {
+        private Starting(Settings settings, FeatureContext context) {
             this.settings = settings;
             this.context = context;
         }
 
         @Override
-        public void prepare(AgentCore node) {
+        public void prepare(Node node) {
             if (context.config().mesh().password().isEmpty()) {
                 node.programmer()
                         .run("the guard of the ESP offload", () -> AgentTable.OFFLOAD.remove(context.kernel()));
@@ -121,8 +123,8 @@ final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, Esp
         }
 
         @Override
-        public Optional<EspOffloadReport> snapshot() {
-            return report;
+        public Optional<Instance<EspOffloadReport>> start(Node node) {
+            return report.map(loaded -> () -> Optional.of(loaded));
         }
     }
 }

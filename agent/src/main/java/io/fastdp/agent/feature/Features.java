@@ -2,20 +2,33 @@ package io.fastdp.agent.feature;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.FlagReader;
-import io.fastdp.agent.flag.LaunchFlag;
-import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.controller.config.FeatureSettings;
+import io.fastdp.diagnostics.trace.DirectRouteSource;
+import io.fastdp.direct.status.DirectRoutingFeature;
+import io.fastdp.ebpf.CacheFeature;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.FeatureCommands;
+import io.fastdp.feature.FeatureDiagnostics;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.FlagReader;
+import io.fastdp.feature.flag.LaunchFlag;
+import io.fastdp.fixed.feature.FixedAddressFeature;
+import io.fastdp.flows.feature.FlowsFeature;
+import io.fastdp.guard.GuardFeature;
+import io.fastdp.guests.GuestFeature;
+import io.fastdp.multicast.feature.MulticastFeature;
+import io.fastdp.nat.NatFeature;
 import io.fastdp.netlink.NetlinkKernel;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** The list of all optional features, and their instances in one agent. */
+/** The list of all optional features, which is the only place where the agent names them. */
 public final class Features {
     /** In the order of their start and of their status lines. They are removed in the reverse order. */
     public static final ImmutableList<Feature<?, ?>> ALL = ImmutableList.of(
@@ -32,16 +45,7 @@ public final class Features {
             new RoutedFeature(),
             new PasswordFeature());
 
-    private final List<Feature.Instance<?>> instances;
-
-    public Features(FeatureContext context) {
-        instances = List.copyOf(Lists.transform(ALL, feature -> create(feature, context)));
-    }
-
-    private static <C extends Record> Feature.Instance<?> create(Feature<C, ?> feature, FeatureContext context) {
-        return feature.create(
-                context.config().features().get(feature.declaration().settings()), context);
-    }
+    private Features() {}
 
     public static FeatureSettings readSettings(FlagReader flags) throws FlagException {
         List<Record> all = new ArrayList<>();
@@ -51,40 +55,51 @@ public final class Features {
         return new FeatureSettings(all);
     }
 
-    public List<Feature.Instance<?>> instances() {
-        return instances;
-    }
-
-    public void onRoutesChanged() {
-        instances.forEach(Feature.Instance::onRoutesChanged);
-    }
-
-    public List<?> snapshots() {
-        return instances.stream().flatMap(each -> each.snapshot().stream()).toList();
-    }
-
-    /** The object through which the HTTP API changes a feature; empty if that feature is off. */
-    public <T> Optional<T> control(Class<T> type) {
-        return instances.stream()
-                .flatMap(each -> each.control().stream())
-                .filter(type::isInstance)
-                .map(type::cast)
-                .findFirst();
-    }
-
-    public static Stream<LaunchFlag> flags() {
+    public static Stream<Flag> flags() {
         return ALL.stream().flatMap(feature -> feature.declaration().flags().stream());
     }
 
-    /** Returns empty if the feature is off. */
-    public static <S> Optional<String> summary(Feature<?, S> feature, AgentStatus status) {
-        return status.feature(feature.declaration().snapshot()).map(it -> feature.summary(it, status.router()));
+    /** The flags of {@code fastdp launch}, in the order of its help. */
+    public static List<Flag> allFlags() {
+        return Stream.concat(Stream.of(LaunchFlag.values()), flags())
+                .distinct()
+                .sorted(Flag.ORDER)
+                .toList();
     }
 
-    public static <S> List<MetricSnapshot> metrics(Feature<?, S> feature, AgentStatus status) {
-        return status.feature(feature.declaration().snapshot())
-                .map(feature::metrics)
-                .orElse(List.of());
+    public static Optional<Flag> flagNamed(String name) {
+        return Stream.concat(Stream.of(LaunchFlag.values()), flags())
+                .filter(flag -> flag.flagName().equals(name))
+                .findFirst();
+    }
+
+    public static List<FeatureDiagnostics<?>> diagnostics() {
+        return List.copyOf(Lists.transform(ALL, Feature::diagnostics));
+    }
+
+    public static DirectRouteSource directPaths() {
+        return diagnostics().stream()
+                .flatMap(each -> each.directPaths().stream())
+                .findFirst()
+                .orElse(DirectRouteSource.NONE);
+    }
+
+    public static List<FeatureCommands.Listed> commandHelp() {
+        return ALL.stream()
+                .flatMap(feature -> feature.commands().help().stream())
+                .toList();
+    }
+
+    /** Runs a call and returns its exit status; empty if no feature takes it. */
+    public static OptionalInt run(String command, List<String> arguments, FeatureCommands.Context context)
+            throws UsageException, IOException {
+        for (Feature<?, ?> feature : ALL) {
+            OptionalInt status = feature.commands().run(command, arguments, context);
+            if (status.isPresent()) {
+                return status;
+            }
+        }
+        return OptionalInt.empty();
     }
 
     /** Removes the kernel state of all features. No agent may be running. */

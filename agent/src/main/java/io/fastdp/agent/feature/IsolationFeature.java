@@ -4,11 +4,6 @@ import com.google.common.base.CharMatcher;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
-import io.fastdp.agent.components.AgentCore;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.FlagReader;
-import io.fastdp.agent.flag.LaunchFlag;
-import io.fastdp.agent.status.Metrics;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.text.Plural;
 import io.fastdp.controller.attach.Attachment;
@@ -20,6 +15,14 @@ import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.subnets.SubnetFilter;
 import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.Sections;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.FeatureContext;
+import io.fastdp.feature.Metrics;
+import io.fastdp.feature.Node;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.FlagReader;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.LinkIndex;
@@ -62,8 +65,18 @@ final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport
     }
 
     @Override
-    public Instance<IsolationReport> create(IsolatedSubnets settings, FeatureContext context) {
-        return new Running(settings, context);
+    public Startup<IsolationReport> startup(IsolatedSubnets settings, FeatureContext context) {
+        return new Starting(settings, context);
+    }
+
+    @Override
+    public Sections report(IsolationReport status, RouterReport router) {
+        return IsolationReport.SECTION.with(status);
+    }
+
+    @Override
+    public Map<String, Object> webPage(IsolationReport status, RouterReport router) {
+        return Map.of("isolation", status);
     }
 
     @Override
@@ -82,26 +95,25 @@ final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport
                 report.containersToRecreate().size()));
     }
 
-    private static final class Running implements Instance<IsolationReport> {
+    private static final class Starting implements Startup<IsolationReport> {
         private final FeatureContext context;
         private final IsolatedSubnets subnets;
-        private volatile Optional<Started> started = Optional.empty();
+        /** The hook in the creation of ports is older than the filter. */
+        private volatile Optional<SubnetFilter> started = Optional.empty();
 
-        private record Started(SubnetFilter filter, AgentCore node) {}
-
-        private Running(IsolatedSubnets subnets, FeatureContext context) {
+        private Starting(IsolatedSubnets subnets, FeatureContext context) {
             this.context = context;
             this.subnets = subnets;
         }
 
         @Override
         public PortHooks portHooks(BridgeState bridge, PortHooks hooks) {
-            return hooks.with(new NetworkAdmission(
-                    subnets, () -> started.orElseThrow().filter().update()));
+            return hooks.with(
+                    new NetworkAdmission(subnets, () -> started.orElseThrow().update()));
         }
 
         @Override
-        public void start(AgentCore node) throws IOException {
+        public Optional<Instance<IsolationReport>> start(Node node) throws IOException {
             if (!subnets.isOn()) {
                 node.programmer()
                         .run(
@@ -110,32 +122,28 @@ final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport
                                         .remove(context.kernel())
                                         .forEach(table ->
                                                 LOG.warn("The subnets are no longer isolated; removed the {}", table)));
-                return;
+                return Optional.empty();
             }
-            if (node.devices().bridge().routerPort().isEmpty()) {
+            if (node.host().bridge().routerPort().isEmpty()) {
                 throw new IOException(
                         "--isolate-subnets needs a Linux bridge, but this node's is an openvswitch datapath: run 'fastdp reset' first");
             }
             SubnetFilter filter = context.parts()
                     .add(new SubnetFilter(
                             context.kernel(),
-                            node.devices().setup().route(),
+                            node.host().route(),
                             subnets.range().orElseThrow()));
             filter.update();
-            started = Optional.of(new Started(filter, node));
+            started = Optional.of(filter);
             node.programmer().every(AUDIT_INTERVAL, "isolated subnets", filter::repair);
             node.programmer().every(SCAN_INTERVAL, "ports of isolated subnets", filter::update);
+            return Optional.of(() -> Optional.of(report(filter.members(), node)));
         }
 
-        @Override
-        public Optional<IsolationReport> snapshot() {
-            return started.map(it -> report(it.filter().members(), it.node()));
-        }
-
-        private IsolationReport report(Map<LinkIndex, Cidr> ports, AgentCore node) {
+        private IsolationReport report(Map<LinkIndex, Cidr> ports, Node node) {
             Multimap<String, String> members = TreeMultimap.create();
             Multimap<String, String> others = TreeMultimap.create();
-            for (Attachment container : node.attached().lastPublished()) {
+            for (Attachment container : node.host().attached().lastPublished()) {
                 Cidr member = ports.get(container.hostIndex());
                 for (Cidr address : member == null ? Cidr.ipv4(container.prefixes()) : List.of(member)) {
                     subnets.networkOf(address)
@@ -149,14 +157,11 @@ final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport
                     .toList());
         }
 
-        private static String name(Attachment container, Cidr address, AgentCore node) {
+        private static String name(Attachment container, Cidr address, Node node) {
             String name = container
                     .pod()
                     .map(PodRef::toString)
-                    .or(() -> node.host()
-                            .names()
-                            .flatMap(names -> names.table().nameOf(address.address()))
-                            .map(CharMatcher.is('.')::trimTrailingFrom))
+                    .or(() -> node.host().nameOf(address.address()).map(CharMatcher.is('.')::trimTrailingFrom))
                     .or(container::identifier)
                     .orElse(container.hostLink());
             return LogMessageFormatter.singleLine(name) + " ("

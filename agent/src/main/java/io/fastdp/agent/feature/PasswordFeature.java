@@ -1,16 +1,18 @@
 package io.fastdp.agent.feature;
 
-import io.fastdp.agent.components.AgentCore;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.FlagReader;
-import io.fastdp.agent.flag.LaunchFlag;
-import io.fastdp.agent.status.Metrics;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.membership.PasswordRotation;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.FeatureContext;
+import io.fastdp.feature.Metrics;
+import io.fastdp.feature.Node;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.FlagReader;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.util.HashMap;
@@ -44,8 +46,8 @@ final class PasswordFeature implements Feature<PasswordFeature.Settings, Passwor
     }
 
     @Override
-    public Instance<PasswordRotation.Status> create(Settings settings, FeatureContext context) {
-        return new Running(context);
+    public Startup<PasswordRotation.Status> startup(Settings settings, FeatureContext context) {
+        return node -> start(context, node.network());
     }
 
     @Override
@@ -70,32 +72,19 @@ final class PasswordFeature implements Feature<PasswordFeature.Settings, Passwor
                 status.outdated().size()));
     }
 
-    private static final class Running implements Instance<PasswordRotation.Status> {
-        private final FeatureContext context;
-        private volatile Optional<PasswordRotation> rotation = Optional.empty();
-
-        private Running(FeatureContext context) {
-            this.context = context;
+    private static Optional<Instance<PasswordRotation.Status>> start(FeatureContext context, Node.Network network)
+            throws IOException {
+        StateFile file = StateFile.ownerOnly(
+                AgentFile.PASSWORD_USE.path(context.config().identity().dbPrefix()));
+        if (context.config().mesh().passwordSource().isEmpty() && file.exists()) {
+            file.delete(); // It would make the next start demand a password.
         }
-
-        @Override
-        public void start(AgentCore node) throws IOException {
-            StateFile file = StateFile.ownerOnly(
-                    AgentFile.PASSWORD_USE.path(context.config().identity().dbPrefix()));
-            if (context.config().mesh().passwordSource().isEmpty() && file.exists()) {
-                file.delete(); // It would make the next start demand a password.
-            }
-            rotation = context.config()
-                    .mesh()
-                    .passwordSource()
-                    .map(source -> new PasswordRotation(
-                            source, node.mesh(), node.forwarding().revoker(), file, context.problems()));
-            rotation.ifPresent(it -> context.parts().add(it).start());
-        }
-
-        @Override
-        public Optional<PasswordRotation.Status> snapshot() {
-            return rotation.flatMap(PasswordRotation::status);
-        }
+        Optional<PasswordRotation> rotation = context.config()
+                .mesh()
+                .passwordSource()
+                .map(source ->
+                        new PasswordRotation(source, network.mesh(), network.revoker(), file, context.problems()));
+        rotation.ifPresent(it -> context.parts().add(it).start());
+        return rotation.map(it -> it::status);
     }
 }

@@ -1,4 +1,4 @@
-/** Connects the optional features' modules to the agent. Start at {@link io.fastdp.agent.feature.Feature}. */
+/** Connects the optional features' modules to the agent. Start at {@link io.fastdp.feature.Feature}. */
 @NullMarked
 package io.fastdp.agent.feature;
 

@@ -3,6 +3,8 @@ package io.fastdp.agent.http;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.diagnostics.drops.DropsRpcHandler;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,8 @@ package io.fastdp.agent.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fastdp.agent.feature.FixedRangeFormatter;
+import io.fastdp.agent.feature.FeatureSnapshot;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.http.WebPageFindings.NodeCheck;
 import io.fastdp.agent.http.template.Template;
 import io.fastdp.agent.http.template.TemplateException;
@@ -13,6 +14,10 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
+import io.fastdp.feature.http.HttpPath;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +30,6 @@ import java.util.function.Supplier;
  * dumped for a report.
  */
 final class ApiRouter {
-    static final String JSON = "application/json";
 
     private final AgentControl agent;
     private final ControlHandler actions;
@@ -66,12 +70,20 @@ final class ApiRouter {
         String path = request.path();
         if (surface.offersControl() && IpamHandler.handles(path)) {
             return agent.addresses()
-                    .map(addresses ->
-                            IpamHandler.answer(addresses, request, () -> FixedRangeFormatter.listing(agent.status())))
-                    .orElseGet(() -> completedFuture(agent.status().ready() ? ApiResponse.notFound() : starting()));
+                    .map(addresses -> IpamHandler.answer(
+                            addresses, request, () -> FeatureSnapshot.addressListing(agent.status())))
+                    .orElseGet(() ->
+                            completedFuture(agent.status().ready() ? ApiResponse.notFound() : ApiResponse.starting()));
         }
-        if (surface.offersControl() && ReservationHandler.handles(path)) {
-            return completedFuture(ReservationHandler.answer(agent, request));
+        for (Feature<?, ?> feature : Features.ALL) {
+            for (HttpPath served : feature.paths()) {
+                boolean isOffered = served.isStatusPage() ? surface.offersStatus() : surface.offersControl();
+                if (isOffered && served.pattern().matcher(path).matches()) {
+                    return served.isStatusPage()
+                            ? readOnly(request, () -> statusPage(feature, served, request))
+                            : completedFuture(control(feature, served, request));
+                }
+            }
         }
         if (path.equals("/metrics")) {
             return readOnly(request, this::metrics);
@@ -102,6 +114,23 @@ final class ApiRouter {
         return completedFuture(surface.offersControl() ? missing(path) : ApiResponse.notFound());
     }
 
+    private <S> ApiResponse statusPage(Feature<?, S> feature, HttpPath served, ApiRequest request) {
+        AgentStatus status = agent.status();
+        return status.feature(feature.declaration().snapshot())
+                .map(snapshot -> feature.statusPage(snapshot, status.router(), agent.containers(), request))
+                .orElse(status.health().started() ? served.whenOff() : ApiResponse.starting());
+    }
+
+    private ApiResponse control(Feature<?, ?> feature, HttpPath served, ApiRequest request) {
+        if (request.crossOrigin()) {
+            return ApiResponse.refusedToWebPages();
+        }
+        if (agent.attachments().isEmpty()) {
+            return ApiResponse.starting();
+        }
+        return agent.instance(feature).map(it -> it.answer(request)).orElse(served.whenOff());
+    }
+
     /**
      * For paths of Weave Net that do not exist here, the 404 names the alternative. Weave Net also returns 404 for a
      * disabled service.
@@ -113,10 +142,6 @@ final class ApiRouter {
             case "/debug" -> ApiResponse.error(404, "to inspect this process, use 'jcmd PID help' from a JDK");
             default -> ApiResponse.notFound();
         };
-    }
-
-    static ApiResponse starting() {
-        return ApiResponse.error(503, "the agent is still starting; try again");
     }
 
     /** Whether the request is exempt from the response timeout. */
@@ -136,7 +161,7 @@ final class ApiRouter {
                 agent.status().host().ipam().isPresent()
                         ? page(request, StatusText::ipam)
                         : readOnly(request, ApiRouter::serviceDisabled);
-            case "/status/multicast" -> readOnly(request, () -> MulticastHandler.answer(agent, request));
+
             case "/status/dns" ->
                 readOnly(
                         request,
@@ -181,7 +206,7 @@ final class ApiRouter {
             AgentReport report = request.all("tables").contains("false")
                     ? ReportBuilder.withoutTables(status, request.all("mac"))
                     : ReportBuilder.of(status);
-            return ApiResponse.inParts(200, JSON, JsonWriter.goIndentedChunks(report));
+            return ApiResponse.inParts(200, ApiResponse.JSON, JsonWriter.goIndentedChunks(report));
         }
         if (formats.size() > 1) {
             return ApiResponse.error(400, "error: must supply one format parameter");

@@ -1,8 +1,9 @@
 package io.fastdp.agent.http;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.HostHeader;
+import io.fastdp.feature.flag.LaunchFlag;
+import io.fastdp.feature.http.ApiResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetSocketAddress;

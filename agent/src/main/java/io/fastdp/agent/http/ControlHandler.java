@@ -15,6 +15,8 @@ import io.fastdp.controller.attach.InterfaceOptions;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.attach.NamespaceRef;
 import io.fastdp.controller.attach.RequestedAddress;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.ipam.address.Cidr;
 import java.util.List;
 import java.util.Set;

@@ -11,6 +11,8 @@ import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.dns.DomainNames;
 import io.fastdp.dns.NameEntry;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.ipam.address.Cidr;
 import java.net.Inet4Address;
 import java.util.List;

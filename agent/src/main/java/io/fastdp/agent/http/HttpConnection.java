@@ -1,8 +1,10 @@
 package io.fastdp.agent.http;
 
-import io.fastdp.agent.http.ApiResponse.Part;
 import io.fastdp.agent.http.HttpConnection.Deadline.Phase;
 import io.fastdp.base.concurrent.Futures;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
+import io.fastdp.feature.http.ApiResponse.Part;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -95,7 +97,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         LOG.debug("[http] {} {}", request.method(), request.uri());
         try {
-            ApiRequest read = ApiRequest.of(request);
+            ApiRequest read = RequestParser.parse(request);
             Optional<ApiResponse> refusal =
                     router.browsers().refusal(request.headers(), read.path(), channel.localAddress());
             boolean head = request.method().equals(HttpMethod.HEAD);

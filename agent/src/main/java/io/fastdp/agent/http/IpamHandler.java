@@ -2,9 +2,11 @@ package io.fastdp.agent.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fastdp.agent.http.ApiResponse.Part;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
+import io.fastdp.feature.http.ApiResponse.Part;
 import io.fastdp.ipam.AllocatorConfig;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
@@ -221,8 +223,8 @@ final class IpamHandler {
         String all = JsonWriter.goCompact(fixed.withListOrNull("owned", owned(listing.owned())));
         return listing.next()
                 .map(next -> new ApiResponse(
-                        200, ApiRouter.JSON, withoutSuffix(all, "]}"), Optional.of(() -> more(addresses, next))))
-                .orElseGet(() -> new ApiResponse(200, ApiRouter.JSON, all));
+                        200, ApiResponse.JSON, withoutSuffix(all, "]}"), Optional.of(() -> more(addresses, next))))
+                .orElseGet(() -> new ApiResponse(200, ApiResponse.JSON, all));
     }
 
     private static CompletionStage<Part> more(AddressControl addresses, String from) {

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -36,14 +39,10 @@ final class MetricsHistory {
             int fastdp,
             int sleeve,
             int broken,
-            Optional<MetricsSample.Traffic> perSecond,
-            Optional<MulticastRates> multicast,
+            Map<String, Long> octetsPerSecond,
             double blocked,
             double lost,
             double cpuPercent) {}
-
-    /** Octets per second in the copies of multicast frames. */
-    private record MulticastRates(long sent, long suppressed) {}
 
     /** Counts one {@link #PERIOD}, and returns whether a sample is due. */
     synchronized boolean onPeriod() {
@@ -67,22 +66,19 @@ final class MetricsHistory {
 
     private static Sample sample(MetricsSample before, MetricsSample now) {
         double seconds = Math.max(1, Duration.between(before.time(), now.time()).toMillis()) / 1e3;
+        Map<String, Long> rates = new HashMap<>();
+        before.octets().forEach((name, was) -> {
+            Long count = now.octets().get(name);
+            if (count != null) {
+                rates.put(name, Math.round(increase(was, count) / seconds));
+            }
+        });
         return new Sample(
                 now.time().getEpochSecond(),
                 now.fastdp(),
                 now.sleeve(),
                 now.broken(),
-                now.traffic()
-                        .flatMap(traffic -> before.traffic()
-                                .map(was -> new MetricsSample.Traffic(
-                                        Math.round(increase(was.received(), traffic.received()) / seconds),
-                                        Math.round(increase(was.sent(), traffic.sent()) / seconds)))),
-                now.multicast()
-                        .flatMap(copies -> before.multicast()
-                                .map(was -> new MulticastRates(
-                                        Math.round(increase(was.sentBytes(), copies.sentBytes()) / seconds),
-                                        Math.round(
-                                                increase(was.suppressedBytes(), copies.suppressedBytes()) / seconds)))),
+                rates,
                 increase(before.blocked(), now.blocked()) / seconds,
                 increase(before.lost(), now.lost()) / seconds,
                 now.processor().minus(before.processor()).toMillis() / seconds / 10);
@@ -108,24 +104,19 @@ final class MetricsHistory {
                 .with("blocked", column(sample -> rounded(sample.blocked())))
                 .with("lost", column(sample -> rounded(sample.lost())))
                 .with("processor", column(sample -> rounded(sample.cpuPercent())));
-        if (samples.stream().anyMatch(sample -> sample.perSecond().isPresent())) {
-            fields.with("received", column(sample -> octets(sample.perSecond(), MetricsSample.Traffic::received)));
-            fields.with("sent", column(sample -> octets(sample.perSecond(), MetricsSample.Traffic::sent)));
-        }
-        if (samples.stream().anyMatch(sample -> sample.multicast().isPresent())) {
-            fields.with("multicastSent", column(sample -> octets(sample.multicast(), MulticastRates::sent)));
-            fields.with(
-                    "multicastSuppressed", column(sample -> octets(sample.multicast(), MulticastRates::suppressed)));
-        }
+        samples.stream()
+                .flatMap(sample -> sample.octetsPerSecond().keySet().stream())
+                .distinct()
+                .sorted()
+                .forEach(name -> fields.with(
+                        name,
+                        column(sample -> Objects.requireNonNullElse(
+                                sample.octetsPerSecond().get(name), Json.NULL))));
         return fields;
     }
 
     private List<Object> column(Function<Sample, Object> value) {
         return samples.stream().map(value).toList();
-    }
-
-    private static <T> Object octets(Optional<T> rates, Function<T, Long> which) {
-        return rates.<Object>map(which).orElse(Json.NULL);
     }
 
     private static double rounded(double value) {

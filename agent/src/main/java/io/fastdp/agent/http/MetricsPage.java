@@ -1,14 +1,14 @@
 package io.fastdp.agent.http;
 
-import io.fastdp.agent.feature.Features;
-import io.fastdp.agent.feature.NatFormatter;
+import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.IpamFormatter;
-import io.fastdp.agent.status.Metrics;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.feature.Metrics;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.sleeve.forwarder.SleeveCounters.Traffic;
@@ -80,8 +80,8 @@ final class MetricsPage {
                 "fastdp_worst_path_loss_ratio",
                 "Share of lost heartbeats on the worst of the lossy paths.",
                 counters.lossShares().stream().reduce(0.0, Math::max));
-        page.metrics.add(NatFormatter.peersReached(status.router()));
-        Features.ALL.forEach(feature -> page.metrics.addAll(Features.metrics(feature, status)));
+        page.metrics.add(peersReached(status.router()));
+        FeatureSnapshot.all(status).forEach(feature -> page.metrics.addAll(feature.metrics()));
         page.metrics.add(Metrics.counter(
                 "fastdp_task_failures",
                 "Failures of the features' background tasks.",
@@ -340,5 +340,20 @@ final class MetricsPage {
             throw new AssertionError("writing to a byte array cannot fail", e);
         }
         return out.toString(StandardCharsets.UTF_8);
+    }
+
+    private static MetricSnapshot peersReached(RouterReport router) {
+        List<RouterReport.UnicastRoute> routes = router.unicastRoutes().stream()
+                .filter(route -> !route.dest().equals(router.name()))
+                .toList();
+        long relayed = routes.stream()
+                .filter(route -> !route.via().equals(route.dest()))
+                .count();
+        long tunnelled = router.wireGuardConnections();
+        long direct = Math.max(0, routes.size() - relayed - tunnelled);
+        return Metrics.gauge(
+                "fastdp_peers_reached",
+                "Other nodes that traffic reaches, by path.",
+                Metrics.by("path", Map.of("direct", direct, "wireguard", tunnelled, "relayed", relayed)));
     }
 }

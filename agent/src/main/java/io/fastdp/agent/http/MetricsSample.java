@@ -1,5 +1,6 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ProblemCollector;
@@ -7,14 +8,12 @@ import io.fastdp.base.log.Problem;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.host.DeviceCounters;
 import io.fastdp.diagnostics.report.ConnectionReport;
-import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
-import io.fastdp.multicast.MulticastStatus;
-import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +28,7 @@ import java.util.Set;
  * @param fastdp the number of peer connections that use the kernel data path
  * @param sleeve the number of peer connections that use sleeve, the slower user-space fallback
  * @param broken the number of connections that carry no traffic, plus failed connection attempts
- * @param traffic octets from and to other nodes so far, if this node counts them
- * @param multicast the copies of multicast frames so far, if snooping is on
+ * @param octets counters of octets, by the name of their plot; none for traffic that this node does not count
  * @param blocked packets that network policies have dropped so far
  * @param lost frames and packets dropped so far because a queue of the agent was full
  * @param processor CPU time that the agent has used so far
@@ -41,8 +39,7 @@ public record MetricsSample(
         int fastdp,
         int sleeve,
         int broken,
-        Optional<Traffic> traffic,
-        Optional<CopyCounts> multicast,
+        Map<String, Long> octets,
         long blocked,
         long lost,
         Duration processor,
@@ -50,7 +47,7 @@ public record MetricsSample(
     private static final List<String> FULL_QUEUES = List.of("queue_full", "frame_overrun");
 
     /** Octets between the bridge and other nodes. */
-    public record Traffic(long received, long sent) {
+    private record Traffic(long received, long sent) {
         private Traffic plus(Traffic other) {
             return new Traffic(received + other.received, sent + other.sent);
         }
@@ -79,8 +76,7 @@ public record MetricsSample(
                 fastdp,
                 sleeve,
                 broken,
-                countedTraffic().map(tunnelled -> tunnelled.plus(directTraffic(status))),
-                status.feature(MulticastStatus.class).map(MulticastStatus::copies),
+                octets(status),
                 status.policies()
                         .map(PolicyStatus::counts)
                         .map(counts -> sum(counts.dropped()))
@@ -93,11 +89,19 @@ public record MetricsSample(
                 conditions);
     }
 
-    static Traffic directTraffic(AgentStatus status) {
-        return status.feature(DirectRoutingStatus.class)
-                .map(routing ->
-                        new Traffic(routing.received().bytes(), routing.sent().bytes()))
-                .orElse(new Traffic(0, 0));
+    private static Map<String, Long> octets(AgentStatus status) {
+        Map<String, Long> octets = new HashMap<>();
+        FeatureSnapshot.all(status)
+                .forEach(feature ->
+                        feature.plottedOctets().forEach((name, count) -> octets.merge(name, count, Long::sum)));
+        Optional<Traffic> tunnelled = countedTraffic();
+        if (tunnelled.isPresent()) {
+            octets.merge("received", tunnelled.get().received(), Long::sum);
+            octets.merge("sent", tunnelled.get().sent(), Long::sum);
+        } else {
+            octets.keySet().removeAll(Set.of("received", "sent")); // A part of the traffic would pass for all of it.
+        }
+        return octets;
     }
 
     private static long sum(Map<String, Long> counts) {

@@ -9,6 +9,8 @@ import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcResult;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
@@ -47,7 +49,7 @@ final class PeerRpcHandler {
         }
         Optional<PeerRpc> rpc = agent.peerRpc();
         if (rpc.isEmpty()) {
-            return completedFuture(ApiRouter.starting());
+            return completedFuture(ApiResponse.starting());
         }
         try {
             return send(rpc.get(), request);

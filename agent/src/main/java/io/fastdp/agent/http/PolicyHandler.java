@@ -7,6 +7,8 @@ import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.flows.history.NodeHistory;
 import io.fastdp.flows.report.RowJudge;
 import io.fastdp.kubernetes.objects.ObjectList;

@@ -8,6 +8,7 @@ import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;
+import io.fastdp.feature.http.ApiResponse;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +50,7 @@ record WebPage(AgentControl agent, MetricsHistory history, WebPageFindings findi
 
     /** The current data, which the open page polls. */
     ApiResponse data() {
-        return new ApiResponse(200, ApiRouter.JSON, fields()).with(Map.of("cache-control", "no-store"));
+        return new ApiResponse(200, ApiResponse.JSON, fields()).with(Map.of("cache-control", "no-store"));
     }
 
     private String fields() {

@@ -1,21 +1,16 @@
 package io.fastdp.agent.http;
 
-import io.fastdp.agent.feature.DirectRoutingFormatter;
-import io.fastdp.agent.feature.MulticastFormatter;
-import io.fastdp.agent.feature.NatFormatter;
+import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.report.ConnectionReport;
-import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
-import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.docker.DockerStatus;
 import io.fastdp.ipam.AllocatorStatus;
-import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.time.Instant;
@@ -55,13 +50,9 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
                         "podMtu", new JsonObject().with("mtu", pod.mtu()).with("why", pod.reason())));
         status.host().rules().ifPresent(rules -> all.with("rules", rules.toString()));
         status.dataPath().fallbackDescription().ifPresent(type -> all.with("bridgeType", type));
-        status.feature(DirectRoutingStatus.class)
-                .ifPresent(routing -> all.with("directRouting", DirectRoutingFormatter.summary(routing)));
-        status.feature(MulticastStatus.class)
-                .ifPresent(multicast -> all.with("multicast", MulticastFormatter.webPage(multicast, status.router())));
-        NatFormatter.report(status).ifPresent(nat -> all.with("natTraversal", nat.summary()));
+        FeatureSnapshot.all(status).forEach(feature -> feature.webPage().forEach(all::with));
         status.host().ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
-        status.feature(IsolationReport.class).ifPresent(isolation -> all.with("isolation", JsonObject.of(isolation)));
+
         status.feature(DockerStatus.class)
                 .ifPresent(docker -> all.with("networks", new WebPageNetworks(status, docker).all()));
         status.policies().ifPresent(policies -> all.with("policies", policies(policies)));

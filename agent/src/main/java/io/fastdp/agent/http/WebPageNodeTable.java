@@ -1,15 +1,14 @@
 package io.fastdp.agent.http;
 
-import io.fastdp.agent.feature.NatFormatter;
+import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
-import io.fastdp.diagnostics.report.TunnelReasonText;
+import io.fastdp.feature.FeatureStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -32,7 +31,7 @@ final class WebPageNodeTable {
 
     private final AgentStatus status;
     private final MetricsHistory history;
-    private final ConnectionRouting routing;
+    private final Function<ConnectionReport, List<FeatureStatus.ConnectionNote>> notes;
     private final Optional<NatReport> nat;
     private final Map<String, PeerReport> peers;
     private final Map<String, String> routes;
@@ -45,8 +44,8 @@ final class WebPageNodeTable {
     WebPageNodeTable(AgentStatus status, MetricsHistory history) {
         this.status = status;
         this.history = history;
-        routing = new ConnectionRouting(status);
-        nat = NatFormatter.report(status);
+        notes = FeatureSnapshot.connectionNotes(status);
+        nat = FeatureSnapshot.sections(status).get(NatReport.SECTION);
         RouterReport router = status.router();
         peers = byName(router.peers(), PeerReport::name);
         held = byName(router.heldPeers(), HeldPeer::name);
@@ -156,10 +155,7 @@ final class WebPageNodeTable {
         });
         connection.fallback().ifPresent(kind -> fields.with("fallback", kind.label()));
         connection.wireGuard().ifPresent(endpoint -> fields.with("wireguard", endpoint));
-        if (routing.isDirect(connection)) {
-            fields.with("direct", true);
-        }
-        routing.whyTunnelled(connection).ifPresent(reason -> fields.with("tunnelled", TunnelReasonText.of(reason)));
+        notes.apply(connection).forEach(note -> note.fields().forEach(fields::with));
         history.since(MetricsSample.stateKey(connection))
                 .ifPresent(time -> fields.with("since", time.getEpochSecond()));
     }

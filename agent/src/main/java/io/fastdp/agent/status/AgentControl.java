@@ -5,7 +5,7 @@ import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.membership.Members;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
-import io.fastdp.fixed.reserved.Reservations;
+import io.fastdp.feature.Feature;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.policy.enforcement.PolicyControl;
 import java.net.InetAddress;
@@ -105,8 +105,8 @@ public interface AgentControl {
         return false;
     }
 
-    /** Empty without a fixed range, and until the agent has started. */
-    default Optional<Reservations> reservations() {
+    /** Returns empty if the feature is off, and until the agent has started. */
+    default <S> Optional<Feature.Instance<S>> instance(Feature<?, S> feature) {
         return Optional.empty();
     }
 }

@@ -3,9 +3,9 @@ package io.fastdp.agent.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.cli.help.CommandHelp;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.UsageFormatter;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.CommandHelp;
+import io.fastdp.feature.cli.UsageFormatter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.Arrays;
@@ -53,7 +53,14 @@ class CommandCatalogTest {
 
     @Test
     void theCatalogHasTheCommandsThatTheProgramRuns() {
-        assertThat(CommandCatalog.commands()).map(CommandHelp::command).containsExactly(Command.values());
+        assertThat(CommandCatalog.commands())
+                .map(CommandHelp::command)
+                .filteredOn(Command.class::isInstance)
+                .containsExactly(Command.values());
+        assertThat(CommandCatalog.commands())
+                .map(CommandHelp::name)
+                .containsSequence("events", "flows")
+                .doesNotHaveDuplicates();
     }
 
     @ParameterizedTest

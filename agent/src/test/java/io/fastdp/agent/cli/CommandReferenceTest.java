@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.CommandCatalog.Group;
-import io.fastdp.agent.cli.help.CommandHelp;
-import io.fastdp.agent.cli.help.CommandHelp.Entry;
-import io.fastdp.agent.cli.terminal.UsageFormatter;
+import io.fastdp.feature.cli.CommandHelp;
+import io.fastdp.feature.cli.CommandHelp.Entry;
+import io.fastdp.feature.cli.UsageFormatter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

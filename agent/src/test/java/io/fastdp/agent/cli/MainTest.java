@@ -2,7 +2,7 @@ package io.fastdp.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.feature.cli.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

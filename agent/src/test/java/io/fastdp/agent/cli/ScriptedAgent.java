@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.feature.cli.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,7 @@ package io.fastdp.agent.cli;
 import io.fastdp.agent.AgentLifecycle;
 import io.fastdp.agent.cds.SimulatedNode;
 import io.fastdp.agent.cli.launch.LaunchCommand;
-import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.feature.cli.Console;
 import io.fastdp.netlink.MacAddress;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.feature.http.ApiRequest;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentControl;
+import io.fastdp.feature.http.ApiRequest;
 import java.util.Map;
 import java.util.Set;
 

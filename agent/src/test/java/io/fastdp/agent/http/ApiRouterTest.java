@@ -11,6 +11,8 @@ import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.StatusSource;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -7,9 +7,9 @@ import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.agent.status.text.StatusText;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.Ipv6Range;
-import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.direct.path.TunnelReason;
+import io.fastdp.direct.status.DirectRoutingReport;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.util.List;
@@ -80,7 +80,8 @@ class DirectRoutingFormatterTest {
     void theDiagnosticToolsReadThePathsFromTheShortReport() throws IOException {
         String json = JsonWriter.goCompact(ReportBuilder.withoutTables(MIXED, List.of()));
 
-        DirectRoutingReport report = ReportReader.parse(json).directRouting().orElseThrow();
+        DirectRoutingReport report =
+                ReportReader.parse(json).section(DirectRoutingReport.SECTION).orElseThrow();
 
         assertThat(report.probeAddress()).contains("10.32.0.9");
         assertThat(report.path("00:00:00:00:00:02", false).orElseThrow().direct())

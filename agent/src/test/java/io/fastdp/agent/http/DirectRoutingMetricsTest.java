@@ -2,11 +2,13 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.direct.path.TunnelReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -38,7 +40,10 @@ class DirectRoutingMetricsTest {
                         "fastdp_direct_sent_bytes_total 15000.0",
                         "fastdp_direct_received_packets_total 7.0",
                         "fastdp_direct_received_bytes_total 9000.0");
-        assertThat(MetricsSample.directTraffic(withoutPaths)).isEqualTo(new MetricsSample.Traffic(9000, 15_000));
+        assertThat(FeatureSnapshot.all(withoutPaths))
+                .singleElement()
+                .extracting(FeatureSnapshot::plottedOctets)
+                .isEqualTo(Map.of("received", 9000L, "sent", 15_000L));
     }
 
     @Test

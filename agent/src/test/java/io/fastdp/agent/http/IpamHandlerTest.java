@@ -3,6 +3,8 @@ package io.fastdp.agent.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.StatusBuilder;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorStatus;

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.multicast.group.CopyCounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,8 +87,15 @@ class MetricsHistoryTest {
                 connections,
                 0,
                 0,
-                Optional.of(new MetricsSample.Traffic(counter * 10, 0)),
-                Optional.of(new CopyCounts(0, counter * 2, 0, counter * 6)),
+                Map.of(
+                        "received",
+                        counter * 10,
+                        "sent",
+                        0L,
+                        "multicastSent",
+                        counter * 2,
+                        "multicastSuppressed",
+                        counter * 6),
                 counter,
                 0,
                 Duration.ofMillis(second * 10L),

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.text.StatusText;
 import io.fastdp.base.json.JsonWriter;
-import io.fastdp.diagnostics.report.MulticastReport;
-import io.fastdp.diagnostics.report.MulticastReport.FloodedPeer;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.multicast.group.FloodReason;
 import io.fastdp.multicast.group.LocalMembers;
 import io.fastdp.multicast.group.Subscription;
+import io.fastdp.multicast.status.MulticastReport;
+import io.fastdp.multicast.status.MulticastReport.FloodedPeer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class MulticastFormatterTest {
         AgentStatus status = MulticastStatuses.of(
                 LocalMembers.UNKNOWN, List.of(Subscription.everything(FloodReason.QUERIER)), Optional.of("EPERM"));
 
-        assertThat(ReportReader.parse(report(status)).multicast())
+        assertThat(ReportReader.parse(report(status)).section(MulticastReport.SECTION))
                 .contains(new MulticastReport(
                         Optional.of("EPERM"),
                         Optional.of(FloodReason.LEARNING),

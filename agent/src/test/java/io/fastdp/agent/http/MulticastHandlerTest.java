@@ -3,13 +3,15 @@ package io.fastdp.agent.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.groups.GroupListing;
-import io.fastdp.agent.groups.GroupListingText;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonField;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.group.LocalMembers;
 import io.fastdp.multicast.group.Subscription;
+import io.fastdp.multicast.status.GroupListing;
+import io.fastdp.multicast.status.GroupListingText;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

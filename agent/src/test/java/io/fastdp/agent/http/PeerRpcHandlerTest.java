@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.peer.PeerName;

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,7 +37,7 @@ class WebPageResponseTest {
                 "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2 | false",
             })
     void browsersGetThePageAndProgramsTheText(String accept, boolean page) {
-        assertThat(ApiRequest.prefersHtml(accept)).isEqualTo(page);
+        assertThat(RequestParser.prefersHtml(accept)).isEqualTo(page);
     }
 
     @Test

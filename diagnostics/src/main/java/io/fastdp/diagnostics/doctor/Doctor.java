@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.bridge.HostResourceNames;
@@ -12,6 +13,7 @@ import io.fastdp.diagnostics.doctor.check.HostRulesCheck;
 import io.fastdp.diagnostics.doctor.check.LossFindings;
 import io.fastdp.diagnostics.doctor.check.PodCheck;
 import io.fastdp.diagnostics.doctor.check.TunnelRouteCheck;
+import io.fastdp.diagnostics.doctor.finding.DoctorNote;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.NodeFindings;
 import io.fastdp.diagnostics.doctor.reading.AgentReader;
@@ -20,7 +22,6 @@ import io.fastdp.diagnostics.doctor.reading.CounterReader;
 import io.fastdp.diagnostics.doctor.reading.CpuLoad;
 import io.fastdp.diagnostics.doctor.reading.CpuLoadReader;
 import io.fastdp.diagnostics.doctor.reading.DeviceReader;
-import io.fastdp.diagnostics.doctor.reading.DirectPathReader;
 import io.fastdp.diagnostics.doctor.reading.DoctorFileReader;
 import io.fastdp.diagnostics.doctor.reading.DoctorScan;
 import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
@@ -35,14 +36,11 @@ import io.fastdp.diagnostics.doctor.reading.NodeReadings.HostFiles;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Service;
 import io.fastdp.diagnostics.doctor.reading.ServiceReader;
 import io.fastdp.diagnostics.doctor.reading.TunnelPacketReader;
-import io.fastdp.diagnostics.flooding.FloodSampler;
-import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.diagnostics.loss.CounterWatch;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.report.AgentReport;
-import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
@@ -65,9 +63,6 @@ public final class Doctor {
 
     private static final Duration MIN_SCAN = Duration.ofMillis(1500);
     private static final String DROP_COUNTERS = "drop counters";
-
-    /** The multicast frames that the bridge must count during the scan for its traffic to be sampled. */
-    private static final int MIN_MULTICAST_FRAMES = 15;
 
     private final NetlinkKernel kernel;
     private final StatusSource agent;
@@ -96,7 +91,12 @@ public final class Doctor {
      * @param cni the host's names of the CNI directories
      * @param external the checks of other systems on this host, such as Docker
      */
-    public record Environment(HostResourceNames usual, Path root, CniDirectories cni, List<ExternalCheck> external) {}
+    public record Environment(
+            HostResourceNames usual,
+            Path root,
+            CniDirectories cni,
+            List<ExternalCheck> external,
+            List<? extends DoctorExtension> features) {}
 
     /** Reads the node's state and runs all checks. */
     public NodeFindings diagnose(DoctorTimeout timeout) {
@@ -111,11 +111,11 @@ public final class Doctor {
      * @param progress receives the name of each part before it is read
      */
     public NodeReadings read(DoctorTimeout timeout, Consumer<String> progress) {
-        return read(new DoctorScan(timeout, progress), mayCapture);
+        return read(new DoctorScan(timeout, progress), true);
     }
 
-    /** @param samplesMulticast whether to measure flooded multicast, which no finding needs */
-    private NodeReadings read(DoctorScan scan, boolean samplesMulticast) {
+    /** @param withNotes whether to ask the features for advice, which may take further readings */
+    private NodeReadings read(DoctorScan scan, boolean withNotes) {
         CpuLoadReader load = CpuLoadReader.begin();
         AgentReader agentReader = new AgentReader(agent, scan, load);
         agentReader.begin();
@@ -136,7 +136,7 @@ public final class Doctor {
         Filter filter = filter(scan, parts, agentReader, pods, agentReader.port(service));
         Map<String, String> refusals =
                 scan.read("packet filter", Map.of(), () -> AttachedBridgeCheck.dropRules(devices.joined()));
-        List<String> directPeers = directPeers(scan, agentReader.firstReport(), parts.bridge());
+
         HostFiles onDisk = files(scan, files, parts.dbPrefix(), holders);
         List<Finding> external = external(scan, devices, agentReader.firstReport());
         scan.extendTo(countingSince.plus(MIN_SCAN));
@@ -155,11 +155,11 @@ public final class Doctor {
                 new Host(Map.of(), grown, 0),
                 () -> new Host(CounterReader.settings(devices), grown, reader.neighbours()));
         AgentSnapshot end = agentReader.end();
-        end.report().ifPresent(report -> external.addAll(Checks.advice(report, settled, ends, host)));
+        end.report().ifPresent(report -> external.addAll(Checks.advice(report, ends)));
         external.addAll(TunnelRouteCheck.of(filter.tunnelRoutes(), end.stableConnections()));
         drops.ifPresent(watch -> external.addAll(dropFindings(scan, watch, ends)));
         CpuLoad cpuLoad = load.end(scan.hasTimedOut());
-        return new NodeReadings(
+        NodeReadings readings = new NodeReadings(
                 end,
                 service,
                 settled,
@@ -167,13 +167,30 @@ public final class Doctor {
                 duplicates,
                 filter,
                 refusals,
-                directPeers,
-                samplesMulticast ? flooded(scan, end, parts.bridge(), host) : FloodedTraffic.NONE,
                 host,
                 onDisk,
                 external,
+                List.of(),
                 cpuLoad,
                 scan.unseen());
+        return withFeatures(readings, scan, withNotes);
+    }
+
+    private NodeReadings withFeatures(NodeReadings readings, DoctorScan scan, boolean withNotes) {
+        List<Finding> findings = new ArrayList<>();
+        List<DoctorNote> notes = new ArrayList<>();
+        Optional<AgentReport> report = readings.agent().report();
+        for (DoctorExtension feature : environment.features()) {
+            try {
+                findings.addAll(feature.of(readings));
+                if (withNotes && report.isPresent()) {
+                    notes.addAll(feature.notes(report.get(), readings, scan, kernel));
+                }
+            } catch (JsonFieldException e) {
+                scan.markUnknown("a section of the agent's report", String.valueOf(e.getMessage()));
+            }
+        }
+        return readings.with(findings, notes, scan.unseen());
     }
 
     private Optional<CounterWatch> watchDrops(DoctorScan scan, String bridge) {
@@ -269,34 +286,6 @@ public final class Doctor {
             found.addAll(scan.read(check.subject(), List.of(), () -> check.run(report, scan.partTimeout())));
         }
         return found;
-    }
-
-    private List<String> directPeers(DoctorScan scan, Optional<AgentReport> report, String bridge) {
-        return report.isEmpty()
-                ? List.of()
-                : scan.read(
-                        "direct routing", List.of(), () -> DirectPathReader.candidates(kernel, report.get(), bridge));
-    }
-
-    /** Samples the multicast of a node without snooping, unless there is little of it or only one other node. */
-    private FloodedTraffic flooded(DoctorScan scan, AgentSnapshot agentState, String bridge, Host host) {
-        boolean couldSave = agentState
-                .report()
-                .filter(report -> report.multicast().isEmpty())
-                .filter(report -> report.router().nextHops().size() > 2)
-                .isPresent();
-        if (!couldSave || host.increaseOf("multicast " + bridge) < MIN_MULTICAST_FRAMES) {
-            return FloodedTraffic.NONE;
-        }
-        if (!NetAdminCapability.isGiven()) {
-            scan.markUnknown("multicast traffic", "run as root");
-            return FloodedTraffic.NONE;
-        }
-        int neighbours = (int) agentState.connections().stream()
-                .filter(ConnectionReport::isEstablished)
-                .count();
-        return scan.read(
-                "multicast traffic", FloodedTraffic.NONE, () -> FloodSampler.sample(kernel, bridge, neighbours));
     }
 
     private static HostFiles files(DoctorScan scan, DoctorFileReader files, String prefix, List<String> holders) {

@@ -30,6 +30,11 @@ public interface ContainerRuntime {
     /** Finds a container by its id, its name, or a prefix of its id. */
     Optional<Inspected> inspect(String text) throws IOException;
 
+    /** Names the container behind a bridge port of the network plugin, even if that container is not running. */
+    default Optional<String> nameOfEndpoint(String port) throws IOException {
+        return Optional.empty();
+    }
+
     /** A host without a container runtime. */
     ContainerRuntime NONE = new ContainerRuntime() {
         @Override

@@ -3,7 +3,6 @@ package io.fastdp.diagnostics.packetpath;
 import io.fastdp.diagnostics.packetpath.ChainTraversal.Outcome;
 import io.fastdp.diagnostics.packetpath.NftRegisters.Value;
 import io.fastdp.diagnostics.packetpath.NftablesMatcher.SetContent;
-import io.fastdp.direct.kernel.DirectRoutingSets;
 import io.fastdp.firewall.iptables.IptablesSnapshot;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
@@ -39,7 +38,7 @@ import java.util.stream.Stream;
 public final class FirewallSimulator {
     /**
      * The name prefix of the agent's tables that are skipped: those for network policies, for the bridge's split
-     * horizon and for direct routing ({@link DirectRoutingSets}).
+     * horizon and for direct routing .
      */
     private static final String OWN = "fastdp-";
 

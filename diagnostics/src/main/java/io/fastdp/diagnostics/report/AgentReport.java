@@ -4,6 +4,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.google.common.collect.Lists;
 import io.fastdp.base.json.JsonCode;
@@ -30,15 +31,7 @@ import java.util.TreeMap;
  * @param ipam the state of the IP address allocator; empty if the agent allocates no addresses
  * @param ipv6 the containers' IPv6 range, if they have one
  * @param formerIpv6 networks of other prefixes that containers still use
- * @param directRouting the state of direct routing, if it is on
- * @param ebpf the state of the eBPF cache, if its flag is given
- * @param espOffload the state of the ESP offload, if its flag is given
- * @param natTraversal the state of NAT traversal, if its flag is given
- * @param fixedRange the fixed range and its users, if there is one
- * @param guests the ports and moves of virtual machines, if there are any
- * @param multicast the state of multicast snooping, if it is on
- * @param sourceGuard the code of the source guard's state; empty on a secondary network
- * @param isolation the isolated networks, with {@code --isolate-subnets}
+ * @param features the sections of the optional features that are on
  * @param restrictedApi present with {@code --restrict-api}
  * @param host the names of the agent's devices and files; empty for Weave Net and the first fastdp release, which do
  *     not report them
@@ -54,16 +47,7 @@ public record AgentReport(
         @JsonProperty("IPAM") Optional<IpamReport> ipam,
         @JsonProperty("IPv6") Optional<Ipv6Range> ipv6,
         @JsonProperty("FormerIPv6") @JsonInclude(NON_EMPTY) List<IpPrefix> formerIpv6,
-        Optional<DirectRoutingReport> directRouting,
-        @JsonProperty("EBPF") Optional<CacheReport> ebpf,
-        @JsonProperty("ESPOffload") Optional<EspOffloadReport> espOffload,
-        @JsonProperty("NATTraversal") Optional<NatReport> natTraversal,
-        Optional<FixedRangeReport> fixedRange,
-        Optional<GuestReport> guests,
-        Optional<FlowHistoryReport> flowHistory,
-        Optional<MulticastReport> multicast,
-        Optional<String> sourceGuard,
-        Optional<IsolationReport> isolation,
+        @JsonUnwrapped Sections features,
         @JsonProperty("RestrictedAPI") Optional<Boolean> restrictedApi,
         @JsonProperty("DNS") Optional<Dns> dns,
         Optional<HostResourceNames> host,
@@ -97,13 +81,49 @@ public record AgentReport(
             String hostname, String origin, String containerID, String address, long version, long tombstone)
             implements Capitalized {}
 
+    /**
+     * Returns a feature's section; empty if the feature is off.
+     *
+     * @throws JsonFieldException if the section is malformed
+     */
+    public <R> Optional<R> section(Section<R> section) {
+        return features.get(section);
+    }
+
+    public Optional<CacheReport> ebpf() {
+        return section(CacheReport.SECTION);
+    }
+
+    public Optional<EspOffloadReport> espOffload() {
+        return section(EspOffloadReport.SECTION);
+    }
+
+    public Optional<NatReport> natTraversal() {
+        return section(NatReport.SECTION);
+    }
+
+    public Optional<FixedRangeReport> fixedRange() {
+        return section(FixedRangeReport.SECTION);
+    }
+
+    public Optional<GuestReport> guests() {
+        return section(GuestReport.SECTION);
+    }
+
+    public Optional<IsolationReport> isolation() {
+        return section(IsolationReport.SECTION);
+    }
+
     /** The {@code host:port} of the DNS server, if it listens. */
     public Optional<String> dnsAddress() {
         return dns.map(Dns::address).filter(address -> !address.isEmpty());
     }
 
     public IsolatedSubnets isolatedSubnets() {
-        return isolation.flatMap(any -> ipam).map(IpamReport::subnetsIfIsolated).orElse(IsolatedSubnets.NONE);
+        return isolation()
+                .flatMap(any -> ipam)
+                .map(IpamReport::subnetsIfIsolated)
+                .orElse(IsolatedSubnets.NONE);
     }
 
     /** The nodes that own addresses or have only just been lost, and are not in the mesh: their nicknames by peer name. */

@@ -12,6 +12,8 @@ import java.util.List;
  * @param cards the network cards that have the programs
  */
 public record CacheReport(String state, String summary, int containers, List<String> cards) implements Capitalized {
+    public static final Section<CacheReport> SECTION = new Section<>("EBPF", CacheReport.class);
+
     public boolean hasFailed() {
         return !state.equals("on") && !state.equals("starting");
     }

@@ -9,4 +9,6 @@ import java.util.List;
  * @param modules the offload modules that the kernel has
  * @param summary the state in words
  */
-public record EspOffloadReport(List<String> modules, String summary) implements Capitalized {}
+public record EspOffloadReport(List<String> modules, String summary) implements Capitalized {
+    public static final Section<EspOffloadReport> SECTION = new Section<>("ESPOffload", EspOffloadReport.class);
+}

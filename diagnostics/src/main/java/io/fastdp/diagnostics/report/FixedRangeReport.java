@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
  * @param holders who uses its addresses on all nodes
  */
 public record FixedRangeReport(String range, List<Holder> holders) implements JsonRecord.Capitalized {
+    public static final Section<FixedRangeReport> SECTION = new Section<>("FixedRange", FixedRangeReport.class);
+
     /**
      * One use of an address.
      *

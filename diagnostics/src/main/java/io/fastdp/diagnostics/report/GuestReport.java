@@ -12,6 +12,8 @@ import java.util.List;
  * @param moves the latest moves between any nodes, with the newest one last
  */
 public record GuestReport(List<Port> ports, List<Move> moves) implements JsonRecord.Capitalized {
+    public static final Section<GuestReport> SECTION = new Section<>("Guests", GuestReport.class);
+
     /** The state is {@code standby}, {@code active} or {@code vacant}. */
     public record Port(String name, String mac, String state) implements JsonRecord.Capitalized {
         public boolean isOnStandby() {

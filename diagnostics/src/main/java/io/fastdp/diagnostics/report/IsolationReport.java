@@ -9,6 +9,8 @@ import java.util.List;
  * @param networks the subnets in which this node has containers, except the default one
  */
 public record IsolationReport(List<Network> networks) implements Capitalized {
+    public static final Section<IsolationReport> SECTION = new Section<>("Isolation", IsolationReport.class);
+
     /**
      * One network, with this node's containers.
      *

@@ -14,6 +14,7 @@ import java.util.Optional;
  */
 public record NatReport(String summary, Optional<String> error, int port, List<Waiting> waiting)
         implements Capitalized {
+    public static final Section<NatReport> SECTION = new Section<>("NATTraversal", NatReport.class);
 
     /**
      * A node without a tunnel.

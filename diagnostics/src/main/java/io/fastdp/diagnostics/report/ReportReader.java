@@ -9,6 +9,7 @@ import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,15 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
 
     /** The table of peers grows with the square of their number. */
     public static final int MAX_NODES_WITH_TABLES = 100;
+
+    /** These are checked with the report, so that the tools which interpret them need not expect an error. */
+    private static final List<Section<?>> BUILT_IN_SECTIONS = List.of(
+            CacheReport.SECTION,
+            EspOffloadReport.SECTION,
+            NatReport.SECTION,
+            FixedRangeReport.SECTION,
+            GuestReport.SECTION,
+            IsolationReport.SECTION);
 
     /** The agent's HTTP API. */
     @FunctionalInterface
@@ -56,7 +66,9 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
                 return withCodes(root).as(AgentReport.class);
             }
             root.get("Router").get("Connections").listOrEmpty().forEach(ReportReader::requireCodes);
-            return root.as(AgentReport.class);
+            AgentReport report = root.as(AgentReport.class);
+            BUILT_IN_SECTIONS.forEach(report::section);
+            return report;
         } catch (IllegalArgumentException e) {
             throw new MalformedException(e);
         }

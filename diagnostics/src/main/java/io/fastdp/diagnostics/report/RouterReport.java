@@ -219,4 +219,12 @@ public record RouterReport(
                 .filter(each -> each.peer().filter(it -> it.name().equals(peer)).isPresent())
                 .findFirst();
     }
+
+    /** How many established connections lead through a WireGuard tunnel. */
+    public long wireGuardConnections() {
+        return connections.stream()
+                .filter(ConnectionReport::isEstablished)
+                .filter(connection -> connection.wireGuard().isPresent())
+                .count();
+    }
 }

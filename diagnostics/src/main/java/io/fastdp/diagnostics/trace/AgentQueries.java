@@ -11,7 +11,6 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
-import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.PolicyExplanation;
@@ -81,9 +80,9 @@ final class AgentQueries {
         return report.flatMap(AgentReport::host).orElse(usual);
     }
 
-    /** The state of direct routing, if it is turned on. */
-    Optional<DirectRoutingReport> directRouting() {
-        return latest.flatMap(AgentReport::directRouting);
+    /** The report that the agent has given last. */
+    Optional<AgentReport> latestReport() {
+        return latest;
     }
 
     /** Returns the pods that have these addresses as their fixed ones. */

@@ -2,11 +2,9 @@ package io.fastdp.diagnostics.trace;
 
 import com.google.common.primitives.Ints;
 import io.fastdp.controller.attach.ContainerDevice;
-import io.fastdp.diagnostics.report.DirectRoutingReport;
-import io.fastdp.diagnostics.report.TunnelReasonText;
+import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.trace.DirectRoute.Leg;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
-import io.fastdp.direct.kernel.DirectRoutingSets;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.Sysctl;
@@ -20,12 +18,14 @@ import java.util.Optional;
  * agent's report only supplies the reason why a path is not in use. Confined to one thread.
  */
 final class DirectRouteReader {
+    private final DirectRouteSource paths;
     private final HostReader host;
     private final TraceContext context;
     private final InetAddress source;
     private final InetAddress target;
 
-    DirectRouteReader(HostReader host, TraceContext context) {
+    DirectRouteReader(DirectRouteSource paths, HostReader host, TraceContext context) {
+        this.paths = paths;
         this.host = host;
         this.context = context;
         this.source = context.question().source();
@@ -35,14 +35,15 @@ final class DirectRouteReader {
     /**
      * Returns what the source's node does with the packet.
      *
-     * @param report empty if the agent does not respond or has direct routing off
+     * @param agentReport empty if the agent does not respond
      */
-    DirectRoute departure(Optional<DirectRoutingReport> report) throws IOException {
+    DirectRoute departure(Optional<AgentReport> agentReport) throws IOException {
+        Optional<AgentReport> report = agentReport.filter(paths::isOn);
         if (context.target().pod().isPresent()) {
             return DirectRoute.OFF;
         }
-        Optional<DirectRoutingSets> sets = DirectRoutingSets.read(host.kernel(), IpVersion.of(target));
-        if (report.isEmpty() && sets.filter(DirectRoutingSets::isLeased).isEmpty()) {
+        Optional<? extends DirectRouteSource.Sets> sets = paths.read(host.kernel(), IpVersion.of(target));
+        if (report.isEmpty() && sets.filter(DirectRouteSource.Sets::isLeased).isEmpty()) {
             return DirectRoute.OFF;
         }
         if (context.source().pod().isEmpty()) {
@@ -64,7 +65,7 @@ final class DirectRouteReader {
     }
 
     /** Returns why the kernel leaves the packet in the tunnel, if it does. */
-    private Optional<String> obstacle(DirectRoutingSets sets, int ttl) {
+    private Optional<String> obstacle(DirectRouteSource.Sets sets, int ttl) {
         if (ttl == DirectRoute.MAX_TTL) {
             return Optional.of("the sender's TTL is " + ttl);
         }
@@ -90,16 +91,12 @@ final class DirectRouteReader {
     }
 
     /** Returns the agent's reason for not using the path to the target's node. */
-    private Optional<String> reason(DirectRoutingReport report) {
+    private Optional<String> reason(AgentReport report) {
         if (!context.agent().relays().isEmpty()) {
             return Optional.of("the nodes have no connection to each other");
         }
-        return report.unavailable()
-                .or(() -> context.agent()
-                        .owner()
-                        .flatMap(owner -> report.path(owner.name(), target instanceof Inet6Address))
-                        .flatMap(DirectRoutingReport.Path::reason))
-                .map(TunnelReasonText::of);
+        return paths.whyTunnelled(
+                report, context.agent().owner().map(owner -> owner.name()), target instanceof Inet6Address);
     }
 
     private int defaultTtl(ContainerDevice pod) throws IOException {
@@ -110,7 +107,7 @@ final class DirectRouteReader {
 
     /** Returns what the destination's node does with the packet, which arrives on a device from a MAC address. */
     Optional<Leg> arrival(String device, MacAddress sender) throws IOException {
-        Optional<DirectRoutingSets> sets = DirectRoutingSets.read(host.kernel(), IpVersion.of(target));
+        Optional<? extends DirectRouteSource.Sets> sets = paths.read(host.kernel(), IpVersion.of(target));
         return context.host()
                 .link(device)
                 .map(card -> new Leg(

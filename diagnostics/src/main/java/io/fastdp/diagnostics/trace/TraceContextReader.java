@@ -27,6 +27,7 @@ final class TraceContextReader implements Closeable {
 
     private final AgentQueries agent;
     private final HostReader host;
+    private final DirectRouteSource direct;
     private final List<ContainerDevice> pods;
     private final Set<InetAddress> own;
 
@@ -35,6 +36,7 @@ final class TraceContextReader implements Closeable {
     TraceContextReader(
             NetlinkKernel kernel, Tracer.Agent agent, ContainerDirectory directory, HostResourceNames defaults)
             throws IOException {
+        this.direct = agent.directPaths();
         this.agent = new AgentQueries(agent);
         this.host = new HostReader(kernel, this.agent.parts(defaults));
         try {
@@ -135,7 +137,7 @@ final class TraceContextReader implements Closeable {
                 agentView,
                 agent.policies(question, source.pod().isPresent(), target),
                 DirectRoute.OFF);
-        return context.with(new DirectRouteReader(host, context).departure(agent.directRouting()));
+        return context.with(new DirectRouteReader(direct, host, context).departure(agent.latestReport()));
     }
 
     /** Finds the node of a destination, and the path to it. */

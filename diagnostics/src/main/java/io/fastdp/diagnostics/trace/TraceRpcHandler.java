@@ -49,7 +49,8 @@ public record TraceRpcHandler(
         int meshPort,
         ContainerRuntime docker,
         Supplier<Optional<Long>> policyDrops,
-        StatusSource agent)
+        StatusSource agent,
+        DirectRouteSource direct)
         implements RpcHandler<TraceRequest, TraceResponse> {
     public static final RpcKind<TraceRequest, TraceResponse> KIND =
             RpcKind.of("trace", RpcKind.Access.MEMBERS, TraceRequest.class, TraceResponse.class);
@@ -143,7 +144,7 @@ public record TraceRpcHandler(
     }
 
     /** Adds whether this node accepts the probe, if the requester says that it comes without a tunnel. */
-    private static TraceContext withDirectRoute(HostReader host, TraceRequest request, TraceContext context)
+    private TraceContext withDirectRoute(HostReader host, TraceRequest request, TraceContext context)
             throws IOException {
         String sender = request.directFrom().orElse("");
         if (sender.isEmpty()) {
@@ -152,7 +153,7 @@ public record TraceRpcHandler(
         if (!sender.matches("[0-9a-f]{2}(:[0-9a-f]{2}){5}")) {
             throw new IOException("the request has no valid MAC address in the field directFrom");
         }
-        return new DirectRouteReader(host, context)
+        return new DirectRouteReader(direct, host, context)
                 .arrival(context.agent().connection().orElseThrow().device(), MacAddress.parse(sender))
                 .map(leg -> context.with(DirectRoute.by(leg, DirectRoute.DEFAULT_TTL)))
                 .orElse(context);

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.trace;
 import com.google.common.base.Stopwatch;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
+import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.rpc.RpcClient;
@@ -72,6 +73,13 @@ public final class Tracer {
         this.random = random;
     }
 
+    /** Fails with a message for the operator unless this process may send a probe. */
+    public static void requirePrivilege() throws IOException {
+        if (!NetAdminCapability.isGiven()) {
+            throw new IOException("run it as root: it sends a packet from the network namespace of the source");
+        }
+    }
+
     /** A client for the local agent's HTTP API. */
     public interface Agent {
         /** A client whose calls all fail, for callers that only query the kernel. */
@@ -89,6 +97,11 @@ public final class Tracer {
         /** How many packets the agent's network policies have dropped on this node; empty if none is installed. */
         default Optional<Long> policyDrops() {
             return Optional.empty();
+        }
+
+        /** Tells which packets this node routes without a tunnel. */
+        default DirectRouteSource directPaths() {
+            return DirectRouteSource.NONE;
         }
 
         /** Returns the client for requests to other nodes. */

@@ -1,8 +1,8 @@
 package io.fastdp.diagnostics.verify;
 
-import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.StatusSource;
-import io.fastdp.direct.kernel.DirectRoutingSets;
+import io.fastdp.diagnostics.trace.DirectRouteSource;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
@@ -20,17 +20,13 @@ import java.util.Optional;
  *
  * @param agent the status pages of this node's agent
  */
-record DirectTargets(NetlinkKernel kernel, StatusSource agent) {
+record DirectTargets(NetlinkKernel kernel, StatusSource agent, DirectRouteSource paths) {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
     /** Whether direct routing is turned on. */
     boolean isOn() throws IOException {
-        return report().isPresent();
-    }
-
-    private Optional<DirectRoutingReport> report() throws IOException {
-        return agent.report().directRouting();
+        return paths.isOn(agent.report());
     }
 
     /**
@@ -55,9 +51,9 @@ record DirectTargets(NetlinkKernel kernel, StatusSource agent) {
     private VerifyRpc.Direct read(InetAddress source, List<InetAddress> targets, List<String> peers)
             throws IOException {
         boolean ipv6 = source instanceof Inet6Address;
-        Optional<DirectRoutingReport> report = report();
-        Optional<DirectRoutingSets> sets =
-                DirectRoutingSets.read(kernel, IpVersion.of(source)).filter(it -> it.isLeased() && it.isSender(source));
+        AgentReport report = agent.report();
+        Optional<? extends DirectRouteSource.Sets> sets =
+                paths.read(kernel, IpVersion.of(source)).filter(it -> it.isLeased() && it.isSender(source));
         List<String> routed = new ArrayList<>();
         List<String> pending = new ArrayList<>();
         for (int i = 0; i < targets.size(); i++) {
@@ -65,9 +61,7 @@ record DirectTargets(NetlinkKernel kernel, StatusSource agent) {
             String peer = peers.get(i);
             if (sets.flatMap(it -> it.nodeOf(target, Optional.empty())).isPresent()) {
                 routed.add(peer);
-            } else if (report.flatMap(it -> it.path(peer, ipv6))
-                    .filter(DirectRoutingReport.Path::direct)
-                    .isPresent()) {
+            } else if (paths.isDirect(report, peer, ipv6)) {
                 pending.add(peer);
             }
         }

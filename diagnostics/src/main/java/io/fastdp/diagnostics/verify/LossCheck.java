@@ -7,7 +7,7 @@ import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcReply;
-import io.fastdp.diagnostics.verify.MulticastCheck.Node;
+import io.fastdp.diagnostics.verify.VerifyExtension.Node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,17 +1,18 @@
 package io.fastdp.diagnostics.verify;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.diagnostics.report.Sections;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.rpc.RpcKind.Empty;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** The steps of {@code fastdp verify}, with their requests and responses. Each request has the id of its run. */
 public final class VerifyRpc {
-    static final String KIND = "verify";
+    public static final String KIND = "verify";
 
     /** Creates the node's test endpoint. */
     public static final RpcKind<Targets, Endpoint> BEGIN = RpcKind.ofStep(KIND, "begin", Targets.class, Endpoint.class);
@@ -31,9 +32,6 @@ public final class VerifyRpc {
     static final RpcKind<Targets, Empty> LOSS_SEND = RpcKind.ofStep(KIND, "loss-send", Targets.class, Empty.class);
     static final RpcKind<Targets, Arrivals> LOSS_COUNT =
             RpcKind.ofStep(KIND, "loss-count", Targets.class, Arrivals.class);
-    static final RpcKind<Round, Empty> JOIN = RpcKind.ofStep(KIND, "group-join", Round.class, Empty.class);
-    static final RpcKind<Round, Sent> SEND = RpcKind.ofStep(KIND, "group-send", Round.class, Sent.class);
-    static final RpcKind<Round, Counts> COUNT = RpcKind.ofStep(KIND, "group-count", Round.class, Counts.class);
     public static final RpcKind<End, Empty> END = RpcKind.ofStep(KIND, "end", End.class, Empty.class);
 
     private VerifyRpc() {}
@@ -43,9 +41,6 @@ public final class VerifyRpc {
 
     /** Like {@link Targets}, with the peer names of those endpoints' nodes. */
     public record PeerTargets(String run, String to, String peers) implements JsonRecord {}
-
-    /** A request for one of the {@link MulticastSteps}. The peer names are separated by spaces. */
-    public record Round(String run, String group, int round, String peers) implements JsonRecord {}
 
     /** The request to remove the test endpoint. */
     public record End(String run) implements JsonRecord {}
@@ -57,7 +52,7 @@ public final class VerifyRpc {
      * @param exposed whether the node's bridge has an address
      * @param directRouting whether the node has direct routing turned on
      * @param secondary whether the node is part of a secondary network, which leads to no other network
-     * @param multicast empty if the node's release has no multicast test
+     * @param features what the features' tests need to know of the node
      */
     public record Endpoint(
             @JsonProperty("address") String ipv4,
@@ -67,43 +62,13 @@ public final class VerifyRpc {
             boolean exposed,
             @JsonLenient boolean directRouting,
             @JsonLenient boolean secondary,
-            Optional<Multicast> multicast)
+            @JsonUnwrapped Sections features)
             implements JsonRecord {
         public Endpoint {
             ipv4 = ipv4.replaceAll("[^0-9a-f:.]", "");
             ipv6 = ipv6.replaceAll("[^0-9a-f:.]", "");
         }
     }
-
-    /**
-     * How a node treats multicast.
-     *
-     * @param isAllowed false with {@code --allow-mcast=false}
-     * @param isSnooping whether it runs with {@code --multicast-snooping}
-     */
-    public record Multicast(
-            @JsonProperty("allowed") boolean isAllowed,
-            @JsonProperty("snooping") boolean isSnooping) implements JsonRecord {}
-
-    /**
-     * The result of the step {@code group-send}.
-     *
-     * @param error why the kernel refused a datagram; blank if it sent all
-     * @param withheld the peer names of the neighbours that the node's filter spared throughout
-     * @param kernelError why the node's kernel does not apply that filter; blank if it does
-     */
-    record Sent(String error, @JsonProperty(required = true) List<String> withheld, String kernelError)
-            implements JsonRecord {}
-
-    /**
-     * The datagrams of one sender in the result of the step {@code group-count}.
-     *
-     * @param distinct how many of them have arrived
-     * @param copies the same, including duplicates
-     */
-    record Received(int distinct, int copies) implements JsonRecord {}
-
-    record Counts(@JsonProperty(required = true) List<Received> received) implements JsonRecord {}
 
     /**
      * The result of the step {@code direct}, in peer names.

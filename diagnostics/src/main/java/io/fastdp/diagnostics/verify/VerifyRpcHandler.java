@@ -1,17 +1,21 @@
 package io.fastdp.diagnostics.verify;
 
+import com.google.common.collect.ClassToInstanceMap;
+import com.google.common.collect.MutableClassToInstanceMap;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.host.ProtocolCounters;
-import io.fastdp.diagnostics.multicast.GroupView;
+import io.fastdp.diagnostics.report.Sections;
 import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.diagnostics.trace.DirectRouteSource;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.NetworkNamespace;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -24,7 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,16 +48,13 @@ public final class VerifyRpcHandler implements Closeable {
     private static final int CONNECT_MILLIS = 2000;
     private static final int PING_MILLIS = 1000;
     private static final int MAX_TARGETS = 1000;
-    /** The agent's multicast settings are the same for every group. */
-    private static final InetAddress ALL_HOSTS = InetAddresses.forString("224.0.0.1");
 
     private final NetlinkKernel kernel;
     private final AttachmentService network;
     private final Supplier<List<ExternalTarget>> externalTargets;
     private final Predicate<PeerName> isInMesh;
     private final DirectTargets direct;
-    private final PeerName self;
-    private final Function<InetAddress, GroupView> groups;
+    private final List<Supplier<Sections>> descriptions = new CopyOnWriteArrayList<>();
     private @Nullable Run running;
 
     /**
@@ -63,18 +65,29 @@ public final class VerifyRpcHandler implements Closeable {
      */
     public record ExternalTarget(String name, InetSocketAddress address, boolean isHost) {}
 
+    /** What a feature keeps during one run. It is closed before the test endpoint. */
+    public interface Part {
+        void close();
+    }
+
+    /** Finds a feature's part of a run. */
+    @FunctionalInterface
+    public interface Parts<T extends Part> {
+        /** Renews the lease of the run with this id. Fails if that run has ended. */
+        T of(String run) throws IOException;
+    }
+
     private static final class Run {
         private final String id;
         private final PeerName requester;
         private final ProbeEndpoint endpoint;
-        private final MulticastSteps multicast;
+        private final ClassToInstanceMap<Part> parts = MutableClassToInstanceMap.create();
         private volatile long lastRequestNanos = System.nanoTime();
 
-        Run(String number, PeerName asker, ProbeEndpoint endpoint, MulticastSteps multicast) {
+        Run(String number, PeerName asker, ProbeEndpoint endpoint) {
             this.id = number;
             this.requester = asker;
             this.endpoint = endpoint;
-            this.multicast = multicast;
         }
 
         long leftMillis() {
@@ -89,8 +102,7 @@ public final class VerifyRpcHandler implements Closeable {
      *     addresses
      * @param isInMesh whether a peer is in the mesh
      * @param agent the status pages of this node's agent
-     * @param self this node's peer name
-     * @param groups returns what the agent knows about a multicast group
+     *
      */
     public VerifyRpcHandler(
             NetlinkKernel kernel,
@@ -98,18 +110,34 @@ public final class VerifyRpcHandler implements Closeable {
             Supplier<List<ExternalTarget>> externalTargets,
             Predicate<PeerName> isInMesh,
             StatusSource agent,
-            PeerName self,
-            Function<InetAddress, GroupView> groups) {
+            DirectRouteSource directPaths) {
         this.kernel = kernel;
-        this.self = self;
-        this.groups = groups;
-        this.direct = new DirectTargets(kernel, agent);
+
+        this.direct = new DirectTargets(kernel, agent, directPaths);
         this.network = network;
         this.externalTargets = externalTargets;
         this.isInMesh = isInMesh;
         network.addresses().ifPresent(ProbeEndpoint::release);
     }
 
+    /** Adds members to the description of each test endpoint. */
+    public void describe(Supplier<Sections> members) {
+        descriptions.add(members);
+    }
+
+    /** @param create gets the test endpoint's namespace and the run's number, at a run's first request for the part */
+    public <T extends Part> Parts<T> part(Class<T> type, BiFunction<NetworkNamespace, Long, T> create) {
+        return id -> {
+            synchronized (this) {
+                Run current = find(id);
+                long number = run(id);
+                return type.cast(
+                        current.parts.computeIfAbsent(type, any -> create.apply(current.endpoint.namespace(), number)));
+            }
+        };
+    }
+
+    /** Call this after the features have added their parts. */
     public void registerWith(PeerRpc rpc) {
         rpc.register(VerifyRpc.BEGIN, (from, request) -> begin(request.run(), from));
         rpc.register(
@@ -131,13 +159,7 @@ public final class VerifyRpcHandler implements Closeable {
                 VerifyRpc.LOSS_COUNT,
                 (from, request) -> arrivals(find(request.run()).endpoint, addresses(request.to())));
         rpc.register(VerifyRpc.OUTSIDE, (from, request) -> outside(find(request.run()).endpoint));
-        rpc.register(
-                VerifyRpc.JOIN, (from, request) -> find(request.run()).multicast.join(request));
-        rpc.register(
-                VerifyRpc.SEND, (from, request) -> find(request.run()).multicast.send(request));
-        rpc.register(
-                VerifyRpc.COUNT,
-                (from, request) -> find(request.run()).multicast.count(request));
+
         rpc.register(VerifyRpc.END, (from, request) -> {
             end(request.run());
             return new RpcKind.Empty();
@@ -155,23 +177,19 @@ public final class VerifyRpcHandler implements Closeable {
         Run current = other;
         if (current == null) {
             ProbeEndpoint endpoint = ProbeEndpoint.open(network, run(number));
-            current = new Run(
-                    number,
-                    asker,
-                    endpoint,
-                    new MulticastSteps(endpoint.namespace(), run(number), self.toString(), groups));
+            current = new Run(number, asker, endpoint);
             running = current;
             Run started = current;
             Threads.start("fastdp-verify-end", () -> await(started));
         }
-        GroupView settings = groups.apply(ALL_HOSTS);
+
         return new VerifyRpc.Endpoint(
                 current.endpoint.address().address().getHostAddress(),
                 current.endpoint.ipv6Address().map(InetAddresses::toAddrString).orElse(""),
                 current.endpoint.gateway().isPresent(),
                 direct.isOn(),
                 NodeRole.hasSecondary(kernel),
-                Optional.of(new VerifyRpc.Multicast(settings.isAllowed(), settings.isSnooping())));
+                descriptions.stream().map(Supplier::get).reduce(Sections.NONE, Sections::and));
     }
 
     private static long run(String number) throws IOException {
@@ -201,7 +219,7 @@ public final class VerifyRpcHandler implements Closeable {
         Run ended = running;
         if (ended != null && ended.id.equals(number)) {
             running = null;
-            ended.multicast.close();
+            ended.parts.values().forEach(Part::close);
             ended.endpoint.close();
         }
     }

@@ -34,7 +34,10 @@ class DoctorKernelTest {
         });
         HostResourceNames names = new HostResourceNames("weave", "datapath", root + "/weave");
         Doctor doctor = new Doctor(
-                kernel, noAgent, new Doctor.Environment(names, root, CniDirectories.USUAL, List.of()), false);
+                kernel,
+                noAgent,
+                new Doctor.Environment(names, root, CniDirectories.USUAL, List.of(), List.of()),
+                false);
         try (NetworkNamespace own = NetworkNamespace.create()) {
             return own.call(() -> doctor.read(DoctorTimeout.DEFAULT, part -> {}));
         }

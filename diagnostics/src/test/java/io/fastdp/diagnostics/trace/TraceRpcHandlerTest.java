@@ -20,7 +20,8 @@ class TraceRpcHandlerTest {
             6783,
             ContainerRuntime.NONE,
             Optional::empty,
-            new ReportReader("", page -> ""));
+            new ReportReader("", page -> ""),
+            DirectRouteSource.NONE);
     private final Map<String, Object> question = new HashMap<>(Map.of(
             "source", "10.32.0.1",
             "destination", "10.32.0.2",

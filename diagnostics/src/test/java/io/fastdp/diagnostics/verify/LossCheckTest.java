@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
+import io.fastdp.diagnostics.report.Sections;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcFormats;
 import io.fastdp.diagnostics.rpc.RpcResult;
@@ -14,9 +15,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LossCheckTest {
-    private static final List<MulticastCheck.Node> NODES = Stream.of("a", "b", "old")
-            .map(name -> new MulticastCheck.Node(
-                    name, name, new VerifyRpc.Endpoint("10.32.0.1", "", false, false, false, Optional.empty())))
+    private static final List<VerifyExtension.Node> NODES = Stream.of("a", "b", "old")
+            .map(name -> new VerifyExtension.Node(
+                    name, name, new VerifyRpc.Endpoint("10.32.0.1", "", false, false, false, Sections.NONE)))
             .toList();
 
     private static LossCheck measure(int arrivedAtB, boolean reaches) throws IOException {

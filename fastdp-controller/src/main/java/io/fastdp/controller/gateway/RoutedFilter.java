@@ -7,6 +7,7 @@ import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.RetryTimer;
 import io.fastdp.base.text.Abridged;
+import io.fastdp.controller.config.FixedRange;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.firewall.ExternalPolicyMode;
@@ -42,6 +43,8 @@ import org.slf4j.LoggerFactory;
  * {@link HostGateway}; blocks on the kernel.
  */
 public final class RoutedFilter implements Closeable {
+    public static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
+
     private static final String REFUSED = "routed connections: refused";
     private static final String UNFILTERED = "routed connections: unfiltered";
     private static final int SHOWN = 5;
@@ -49,6 +52,7 @@ public final class RoutedFilter implements Closeable {
 
     private final String bridge;
     private final Settings settings;
+    private final FixedRange fixed;
     private final boolean isIpv6Routed;
     private final boolean hasHostRules;
     private final Supplier<? extends Collection<InetAddress>> nodes;
@@ -60,9 +64,9 @@ public final class RoutedFilter implements Closeable {
      * What the launch flags admit.
      *
      * @param sources {@code --admit-routed}
-     * @param destinations the fixed range, with {@code --no-masq-fixed}
+     *
      */
-    public record Settings(List<IpPrefix> sources, List<IpPrefix> destinations) {}
+    public record Settings(List<IpPrefix> sources) {}
 
     /** Changes nothing yet. */
     public RoutedFilter(
@@ -72,6 +76,7 @@ public final class RoutedFilter implements Closeable {
             OpenProblems problems) {
         this.bridge = config.datapath().bridge();
         this.settings = config.features().get(Settings.class);
+        this.fixed = config.features().get(FixedRange.class);
         this.isIpv6Routed = !config.ipam().ipv6().map(Ipv6Range::masquerade).orElse(true);
         this.hasHostRules = config.datapath().rules() != FirewallMode.OFF
                 && config.datapath().hooks() != ExternalPolicyMode.ON;
@@ -89,7 +94,10 @@ public final class RoutedFilter implements Closeable {
      * @param open the bridge's addresses into whose subnets the operator routes on purpose
      */
     void reconcile(List<IpPrefix> gateways, List<IpPrefix> open) {
-        List<IpPrefix> destinations = new ArrayList<>(settings.destinations());
+        List<IpPrefix> destinations = new ArrayList<>();
+        if (fixed.isRouted()) {
+            fixed.range().ifPresent(range -> destinations.add(range.prefix()));
+        }
         destinations.addAll(open);
         for (Family family : families) {
             boolean isNeeded = gateways.stream().anyMatch(each -> IpVersion.of(each.address()) == family.version)

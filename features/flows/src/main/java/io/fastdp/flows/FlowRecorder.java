@@ -12,7 +12,6 @@ import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.state.BootId;
-import io.fastdp.diagnostics.report.FlowHistoryReport;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.flows.count.ConnectionCounters;
 import io.fastdp.flows.count.Interval;

@@ -120,6 +120,24 @@ class ArchitectureTest {
                 .check(PROGRAM);
     }
 
+    /** DNS and network policies are no {@code Feature}s. The command {@code policy} also uses the flow history. */
+    @ParameterizedTest
+    @ValueSource(strings = {"direct", "ebpf", "fixed", "flows", "guard", "guests", "multicast", "nat"})
+    void onlyTheListOfFeaturesNamesAFeature(String feature) {
+        String exempt = feature.equals("flows") ? "Features|PolicyCommand|PolicyHandler" : "Features";
+
+        assertThat(PROGRAM.containPackage("io.fastdp." + feature)).isTrue();
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.fastdp.agent..", "io.fastdp.diagnostics..")
+                .and()
+                .haveNameNotMatching(".*[.](" + exempt + ")")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.fastdp." + feature + "..")
+                .check(PROGRAM);
+    }
+
     /** The caller passes the kernel in, so that a test can pass a fake. */
     @Test
     void diagnosticsNeverChoosesTheKernel() {

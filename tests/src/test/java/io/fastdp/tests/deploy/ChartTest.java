@@ -7,7 +7,7 @@ import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fastdp.agent.cli.terminal.BooleanText;
+import io.fastdp.feature.cli.BooleanText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

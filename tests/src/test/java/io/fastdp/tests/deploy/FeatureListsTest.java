@@ -3,9 +3,9 @@ package io.fastdp.tests.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.feature.Features;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.flag.Flag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,18 +40,18 @@ class FeatureListsTest {
 
     @ParameterizedTest
     @MethodSource("io.fastdp.agent.feature.Features#flags")
-    void weaveScriptKnowsTheVariableAndWhetherTheFlagHasAValue(LaunchFlag flag) throws IOException {
+    void weaveScriptKnowsTheVariableAndWhetherTheFlagHasAValue(Flag flag) throws IOException {
         String script = Files.readString(Path.of("../agent/src/dist/bin/weave"));
 
         assertThat(script).containsPattern(" " + flag.name() + "[ ;]");
         String pattern = flag.dashed().startsWith("--no-") ? "--no-*" : flag.dashed();
-        assertThat(script.contains(pattern + " |")).isEqualTo(flag.kind() == LaunchFlag.Kind.SWITCH);
+        assertThat(script.contains(pattern + " |")).isEqualTo(flag.kind() == Flag.Kind.SWITCH);
     }
 
     @ParameterizedTest
     @MethodSource("features")
     void manualListsTheFeatureAndItsStatusLine(Feature.Declaration<?, ?> feature) throws IOException {
-        LaunchFlag flag = feature.flags().get(0);
+        Flag flag = feature.flags().get(0);
 
         assertThat(page("reference/configuration.md")).contains("| `" + flag.dashed() + "` | `" + flag.name() + "` |");
         assertThat(page("operate/operations.md")).contains("`" + feature.label() + "`");

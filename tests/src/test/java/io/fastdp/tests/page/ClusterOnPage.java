@@ -443,10 +443,17 @@ public final class ClusterOnPage implements StubAgent {
                     size() - (after ? 5 : 1),
                     after ? 1 : 0,
                     after ? 2 : 0,
-                    Optional.of(new MetricsSample.Traffic(received, sent)),
                     feature == Feature.SNOOPING
-                            ? Optional.of(new CopyCounts(0, sent / 4, 0, sent * 3))
-                            : Optional.empty(),
+                            ? Map.of(
+                                    "received",
+                                    received,
+                                    "sent",
+                                    sent,
+                                    "multicastSent",
+                                    sent / 4,
+                                    "multicastSuppressed",
+                                    sent * 3)
+                            : Map.of("received", received, "sent", sent),
                     blocked,
                     0,
                     Duration.ofMillis(i * 60L + i * i % 37),

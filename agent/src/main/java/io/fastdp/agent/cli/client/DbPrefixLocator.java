@@ -1,10 +1,11 @@
 package io.fastdp.agent.cli.client;
 
 import io.fastdp.agent.cli.launch.ManifestVariables;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.events.EventFile;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,9 +1,11 @@
 package io.fastdp.agent.cli.client;
 
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.ResponseTimeout;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;

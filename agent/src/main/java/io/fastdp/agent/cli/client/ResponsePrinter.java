@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.client;
 
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.base.http.HttpReply;
+import io.fastdp.feature.cli.Console;
 
 /** Prints the agent's HTTP responses for a command, and maps them to exit statuses. Stateless. */
 public final class ResponsePrinter {

@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.container;
 
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.fastdp.agent.cli.container;
 
-import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.attach.NamespaceRef;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.ResponseTimeout;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -1,12 +1,12 @@
 package io.fastdp.agent.cli.container;
 
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.datapath.selection.DataPathSelector;
 import io.fastdp.controller.device.DeviceAddress;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.Inet4Address;

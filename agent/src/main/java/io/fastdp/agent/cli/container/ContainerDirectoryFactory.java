@@ -1,10 +1,6 @@
 package io.fastdp.agent.cli.container;
 
-import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentTimeoutException;
-import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.diagnostics.DockerRuntime;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.diagnostics.lookup.AgentNameLookup;
@@ -15,6 +11,10 @@ import io.fastdp.diagnostics.lookup.LookupRpcHandler;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.dns.DomainNames;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.AgentTimeoutException;
+import io.fastdp.feature.client.PeerRpcClient;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,17 +1,17 @@
 package io.fastdp.agent.cli.container;
 
-import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.agent.cli.terminal.UsageFormatter;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.dns.DomainNames;
 import io.fastdp.docker.ContainerInfo;
 import io.fastdp.docker.DockerApi;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.cli.UsageFormatter;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.ResponseTimeout;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

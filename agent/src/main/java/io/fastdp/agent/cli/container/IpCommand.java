@@ -1,18 +1,18 @@
 package io.fastdp.agent.cli.container;
 
-import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
-import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.text.Columns;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.diagnostics.report.AllocatedAddresses;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentTimeoutException;
+import io.fastdp.feature.client.ResponseTimeout;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;

@@ -1,6 +1,6 @@
 package io.fastdp.agent.cli.datapath;
 
-import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.feature.cli.Console;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.DatapathFeature;

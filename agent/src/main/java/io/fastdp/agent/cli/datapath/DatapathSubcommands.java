@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.datapath;
 
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.controller.datapath.openvswitch.TunnelVports;
+import io.fastdp.feature.cli.Console;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.DatapathFeature;
 import io.fastdp.odp.OdpClient;

@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.datapath;
 
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.Flow;
 import io.fastdp.odp.FlowFailure;

@@ -1,11 +1,11 @@
 package io.fastdp.agent.cli.datapath;
 
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.datapath.openvswitch.TunnelVports;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.Vport;

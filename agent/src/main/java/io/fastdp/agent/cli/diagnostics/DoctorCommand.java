@@ -6,20 +6,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.PeerRpcClient;
-import io.fastdp.agent.cli.client.ResponseTimeout;
 import io.fastdp.agent.cli.install.InstalledSettings;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.diagnostics.ApiServerCheck;
 import io.fastdp.agent.diagnostics.DockerCheck;
 import io.fastdp.agent.diagnostics.KubeletReportCheck;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.kubernetes.KubernetesIntegration;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
@@ -34,14 +27,22 @@ import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.doctor.check.Checks;
 import io.fastdp.diagnostics.doctor.finding.ClusterFindings;
 import io.fastdp.diagnostics.doctor.finding.ClusterFindings.Shared;
+import io.fastdp.diagnostics.doctor.finding.DoctorNote;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
-import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.PeerRpcClient;
+import io.fastdp.feature.client.ResponseTimeout;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
 import io.fastdp.kubernetes.api.PodNetworkStatus;
@@ -67,7 +68,6 @@ import java.util.function.Consumer;
 /** {@code fastdp doctor}: diagnoses this node and the other nodes, and prints each fault with its fix. Stateless. */
 public final class DoctorCommand {
     private static final int INCONCLUSIVE = 2;
-    private static final int MAX_NAMES = 4;
     private static final int MAX_FINDINGS_PER_NODE = 100;
     private static final String CLEAR = "\r\033[K";
 
@@ -148,7 +148,7 @@ public final class DoctorCommand {
         DoctorCoverage coverage = new DoctorCoverage();
         NodeVersions versions = new NodeVersions();
         List<DoctorNote> advice = new ArrayList<>();
-        FloodedTraffic flooded = FloodedTraffic.NONE;
+
         boolean hasAgent = true;
         ListMultimap<Boolean, String> isolating = ArrayListMultimap.create();
         if (node.isEmpty()) {
@@ -161,13 +161,11 @@ public final class DoctorCommand {
                     .read(timeout, progress(options));
             Checks.evaluate(result).forEach(findings::add);
             coverage.addOwn(result.unseen(), result.load().late(), !result.isInconclusive());
-            result.notes().forEach(note -> advice.add(new DoctorNote(note.what(), note.toDo())));
+            result.notes().forEach(note -> advice.add(DoctorNote.of(note)));
             InstalledSettings.warnings(
                             Path.of(options.option(Option.DOCTOR_ROOT).orElse("/")), environment, coverage::addUnseen)
                     .forEach(warning -> advice.add(new DoctorNote(warning.what(), warning.fix())));
-            advice.addAll(DoctorNote.ofDirectRouting(result.directRoutingCandidates()));
-            result.lastingMulticast().map(DoctorNote::ofFloodedNodes).ifPresent(advice::addAll);
-            flooded = result.flooded();
+            advice.addAll(result.advice());
             hasAgent = result.hasAgent();
             isolating.put(result.isolatesSubnets(), "this node");
             result.agentVersion().ifPresent(versions::addOwn);
@@ -179,8 +177,8 @@ public final class DoctorCommand {
             addRemoteFindings(replies, findings, coverage, versions, isolating);
         }
         advice.addAll(DoctorNote.ofIsolation(isolating));
-        if (!versions.areAllOthersWeaveNet()) { // Weave Net neither filters nor announces its groups
-            advice.addAll(DoctorNote.ofFloodedTraffic(flooded));
+        if (versions.areAllOthersWeaveNet()) {
+            advice.removeIf(note -> note.details() instanceof DoctorNote.NeedsOtherAgents);
         }
         return new Result(findings.list(), coverage, versions, advice);
     }
@@ -241,7 +239,7 @@ public final class DoctorCommand {
         } else {
             external.add(new RuntimeConfigCheck(Path.of(root)));
         }
-        return new Doctor.Environment(defaults, Path.of(root), cni, external);
+        return new Doctor.Environment(defaults, Path.of(root), cni, external, Features.diagnostics());
     }
 
     private Consumer<String> progress(Arguments options) {
@@ -269,7 +267,7 @@ public final class DoctorCommand {
         if (result.findings().isEmpty() && !result.coverage().isInconclusive()) {
             console.out().println(result.coverage().summary());
         }
-        console.out().print(result.versions().text(DoctorCommand::names));
+        console.out().print(result.versions().text(DoctorNote::names));
         result.advice().forEach(note -> console.out().print(note.text()));
         result.coverage().unseen().forEach(line -> console.err().println("not seen: " + line));
     }
@@ -301,14 +299,7 @@ public final class DoctorCommand {
     private static Optional<String> nodes(Shared shared) {
         List<String> names = new ArrayList<>(shared.here() ? List.of("this node") : List.of());
         names.addAll(shared.others());
-        return shared.others().isEmpty() ? Optional.empty() : Optional.of(names(names));
-    }
-
-    static String names(List<String> names) {
-        return names.size() <= MAX_NAMES
-                ? String.join(", ", names)
-                : String.join(", ", names.subList(0, MAX_NAMES - 1)) + " and " + (names.size() - MAX_NAMES + 1)
-                        + " more";
+        return shared.others().isEmpty() ? Optional.empty() : Optional.of(DoctorNote.names(names));
     }
 
     private static String time(Instant since, Instant now) {

@@ -1,10 +1,11 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
+import io.fastdp.diagnostics.doctor.finding.DoctorNote;
 import io.fastdp.diagnostics.doctor.reading.DoctorTimeout;
 import io.fastdp.diagnostics.rpc.RpcReply;
+import io.fastdp.feature.client.AgentTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,10 +63,10 @@ final class DoctorCoverage {
     /** Returns the first line of a conclusive run without findings. */
     String summary() {
         if (!incomplete.isEmpty()) {
-            return "Some checks timed out on " + DoctorCommand.names(incomplete) + ". The other checks found no fault.";
+            return "Some checks timed out on " + DoctorNote.names(incomplete) + ". The other checks found no fault.";
         }
         String others = responded.isEmpty() ? "" : " and " + Plural.of(responded.size(), "other");
-        return "Nothing is wrong with " + (includesThisNode ? "this node" + others : DoctorCommand.names(responded))
+        return "Nothing is wrong with " + (includesThisNode ? "this node" + others : DoctorNote.names(responded))
                 + ", as far as can be checked from here.";
     }
 

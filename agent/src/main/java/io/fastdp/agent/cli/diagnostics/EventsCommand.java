@@ -1,13 +1,6 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
-import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogLevel;
@@ -16,6 +9,13 @@ import io.fastdp.base.log.LogOutput;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.LivenessRecord;
 import io.fastdp.diagnostics.events.RecordedEvent;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.ResponseTimeout;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
+import io.fastdp.diagnostics.doctor.finding.DoctorNote;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.base.file.PrivateFiles;
+import io.fastdp.feature.cli.Console;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,13 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.manifest.PolicyFile;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
@@ -16,6 +10,13 @@ import io.fastdp.base.text.Abridged;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.trace.ForwardedPorts;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.flows.cli.HistorySource;
 import io.fastdp.flows.history.NodeHistory;
 import io.fastdp.flows.report.ClusterHistory;
 import io.fastdp.flows.report.HistoryCheck;

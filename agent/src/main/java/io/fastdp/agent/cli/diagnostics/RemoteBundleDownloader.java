@@ -1,12 +1,12 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import io.fastdp.agent.cli.client.PeerRpcClient;
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler.Request;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler.Response;
 import io.fastdp.diagnostics.rpc.RpcChunks;
 import io.fastdp.diagnostics.rpc.RpcReply;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.client.PeerRpcClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

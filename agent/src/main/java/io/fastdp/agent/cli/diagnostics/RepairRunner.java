@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.base.process.ChildProcess;
 import io.fastdp.base.process.ToolCommand;
 import io.fastdp.controller.device.KernelModules;
 import io.fastdp.diagnostics.doctor.reading.AgentProcess;
+import io.fastdp.feature.cli.Console;
 import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.Sysctl;
 import java.io.IOException;

@@ -1,17 +1,19 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.diagnostics.PolicyCounters;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.diagnostics.trace.DirectRouteSource;
 import io.fastdp.diagnostics.trace.Tracer;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.PeerRpcClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
 /** Gives {@code fastdp trace} and {@code fastdp capture} access to the local agent through its HTTP API. */
-record TraceAgentClient(AgentClient client) implements Tracer.Agent {
+public record TraceAgentClient(AgentClient client) implements Tracer.Agent {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     @Override
@@ -27,5 +29,10 @@ record TraceAgentClient(AgentClient client) implements Tracer.Agent {
     @Override
     public RpcClient peers() {
         return new PeerRpcClient(client);
+    }
+
+    @Override
+    public DirectRouteSource directPaths() {
+        return Features.directPaths();
     }
 }

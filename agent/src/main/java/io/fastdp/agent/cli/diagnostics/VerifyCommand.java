@@ -4,34 +4,35 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.PeerRpcClient;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.config.ListenAddress;
-import io.fastdp.diagnostics.multicast.GroupProbe;
 import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.Sections;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.verify.LossCheck;
-import io.fastdp.diagnostics.verify.MulticastCheck;
-import io.fastdp.diagnostics.verify.MulticastCheck.Node;
 import io.fastdp.diagnostics.verify.ReachabilityMatrix;
 import io.fastdp.diagnostics.verify.ReachabilityMatrix.NodeResult;
+import io.fastdp.diagnostics.verify.VerifyExtension;
+import io.fastdp.diagnostics.verify.VerifyExtension.Node;
 import io.fastdp.diagnostics.verify.VerifyRpc;
 import io.fastdp.diagnostics.verify.VerifyRpc.Endpoint;
+import io.fastdp.feature.FeatureDiagnostics;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.PeerRpcClient;
 import java.io.IOException;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,11 +81,13 @@ public final class VerifyCommand {
 
     public int run(List<String> arguments) {
         boolean json;
-        Optional<InetAddress> group;
+        List<VerifyExtension> tests = new ArrayList<>();
         try {
             Arguments options = Command.VERIFY.parse(arguments).requireWords(0, 0);
             json = options.has(Option.JSON);
-            group = group(options);
+            for (FeatureDiagnostics<?> feature : Features.diagnostics()) {
+                feature.verification(options).ifPresent(tests::add);
+            }
         } catch (UsageException e) {
             console.err().println(e.getMessage());
             return INCONCLUSIVE;
@@ -92,7 +95,7 @@ public final class VerifyCommand {
         Thread onSignal = new Thread(this::removeEndpoints, "fastdp-verify-end");
         Runtime.getRuntime().addShutdownHook(onSignal);
         try {
-            return test(json, group);
+            return test(json, tests);
         } catch (IOException e) {
             console.failed(LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
             return INCONCLUSIVE;
@@ -108,17 +111,7 @@ public final class VerifyCommand {
         }
     }
 
-    private static Optional<InetAddress> group(Arguments options) throws UsageException {
-        Optional<String> text = options.option(Option.GROUP);
-        Optional<InetAddress> group = text.flatMap(GroupProbe::parseGroup);
-        if (text.isPresent() && group.isEmpty()) {
-            throw new UsageException(Option.GROUP + ": \"" + text.get()
-                    + "\" is not a multicast address, such as 239.1.1.1\n" + Command.VERIFY.usage());
-        }
-        return group;
-    }
-
-    private int test(boolean json, Optional<InetAddress> group) throws IOException {
+    private int test(boolean json, List<VerifyExtension> tests) throws IOException {
         List<Node> started = createEndpoints();
         boolean lacksNodes = noteUnreachableNodes();
         if (started.size() < 2) {
@@ -143,10 +136,15 @@ public final class VerifyCommand {
         ipv6Table.ifPresent(it -> it.faults().stream()
                 .filter(fault -> !table.faults().contains(fault))
                 .forEach(fault -> faults.add("over IPv6, " + fault)));
-        progress("testing multicast");
-        MulticastCheck multicast =
-                testMulticast(started, group, reaches(started, table), ipv6Table.map(it -> reaches(withIpv6, it)));
-        faults.addAll(multicast.faults());
+        List<VerifyExtension.Result> features = testFeatures(
+                tests,
+                new VerifyExtension.Run(
+                        run,
+                        started,
+                        this::answers,
+                        reaches(started, table),
+                        ipv6Table.map(it -> reaches(withIpv6, it))));
+        features.forEach(result -> faults.addAll(result.faults()));
         progress("measuring throughput");
         List<Throughput> throughputs = measureThroughput(started);
         progress("testing external destinations");
@@ -154,13 +152,16 @@ public final class VerifyCommand {
         if (!withDirectRouting(started).isEmpty()) {
             outside.add(0, testTunnels(started, withIpv6, faults));
         }
-        outside.addAll(0, multicast.lines());
+        outside.addAll(
+                0, features.stream().flatMap(result -> result.lines().stream()).toList());
         outside.add(0, loss.line());
         progress("");
         if (json) {
             Optional<List<ReachabilityMatrix.Pair>> paths6 = ipv6Table.map(ReachabilityMatrix::allPairs);
-            Output output = new Output(
-                    faults, table.allPairs(), paths6, throughputs, directPaths, multicast.summary(), untested, loss);
+            Sections summaries =
+                    features.stream().map(VerifyExtension.Result::summary).reduce(Sections.NONE, Sections::and);
+            Output output =
+                    new Output(faults, table.allPairs(), paths6, throughputs, directPaths, summaries, untested, loss);
             console.out().println(JsonWriter.compact(output));
         } else {
             showVerdict(table, faults, lacksNodes);
@@ -197,35 +198,16 @@ public final class VerifyCommand {
         return (one, other) -> table.reaches(peers.indexOf(one), peers.indexOf(other));
     }
 
-    /**
-     * Tests the named group, or else a random group of each IP family. Unless a group is named, an agent of an earlier
-     * release does not make the run inconclusive, so that the command can check each step of a rolling upgrade.
-     *
-     * @param overIpv6 empty if fewer than two endpoints have IPv6
-     */
-    private MulticastCheck testMulticast(
-            List<Node> started,
-            Optional<InetAddress> named,
-            BiPredicate<String, String> overIpv4,
-            Optional<BiPredicate<String, String>> overIpv6)
+    private List<VerifyExtension.Result> testFeatures(List<VerifyExtension> tests, VerifyExtension.Run soFar)
             throws IOException {
-        MulticastCheck check = new MulticastCheck(run, started, this::answers);
-        SecureRandom random = new SecureRandom();
-        List<InetAddress> groups = named.map(List::of)
-                .orElseGet(() ->
-                        List.of(MulticastCheck.randomGroup(false, random), MulticastCheck.randomGroup(true, random)));
-        for (InetAddress group : groups) {
-            boolean isIpv6 = group instanceof Inet6Address;
-            if (isIpv6 && overIpv6.isEmpty()) {
-                named.ifPresent(any -> untested.add("the group: fewer than two nodes give containers IPv6 addresses"));
-            } else {
-                check.test(group, isIpv6 ? overIpv6.get() : overIpv4);
-            }
+        List<VerifyExtension.Result> results = new ArrayList<>();
+        for (VerifyExtension test : tests) {
+            progress("testing " + test.subject());
+            VerifyExtension.Result result = test.run(soFar);
+            untested.addAll(result.untested());
+            results.add(result);
         }
-        if (named.isPresent()) {
-            check.tooOld().forEach(node -> untested.add(node + ": its version of fastdp has no multicast test"));
-        }
-        return check;
+        return results;
     }
 
     /** Returns the responses by peer name, and records the other nodes as untested. */
@@ -434,7 +416,7 @@ public final class VerifyCommand {
             Optional<List<ReachabilityMatrix.Pair>> paths6,
             List<Throughput> throughput,
             @JsonInclude(NON_EMPTY) List<DirectPath> direct,
-            MulticastCheck.Summary multicast,
+            @JsonUnwrapped Sections features,
             Set<String> notTested,
             LossCheck loss)
             implements JsonRecord {}

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.help;
 
-import io.fastdp.agent.cli.help.CommandHelp.Entry;
+import io.fastdp.feature.cli.CommandHelp;
+import io.fastdp.feature.cli.CommandHelp.Entry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,9 +1,10 @@
 package io.fastdp.agent.cli.help;
 
-import static io.fastdp.agent.cli.help.CommandHelp.describe;
+import static io.fastdp.feature.cli.CommandHelp.describe;
 
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Option;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.CommandHelp;
+import io.fastdp.feature.cli.Option;
 import java.util.List;
 
 /** The help texts of the {@code fastdp} commands that connect containers, the host and other bridges to the network. */

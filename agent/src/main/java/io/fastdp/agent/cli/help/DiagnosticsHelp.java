@@ -1,9 +1,10 @@
 package io.fastdp.agent.cli.help;
 
-import static io.fastdp.agent.cli.help.CommandHelp.describe;
+import static io.fastdp.feature.cli.CommandHelp.describe;
 
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Option;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.CommandHelp;
+import io.fastdp.feature.cli.Option;
 import java.util.List;
 
 /** The help texts of the {@code fastdp} commands that diagnose and record network faults. */
@@ -100,12 +101,6 @@ public final class DiagnosticsHelp {
                             Prints the events that this node's agent has recorded, the oldest first. The command reads
                             them from a file, so it also works if the agent hangs or has crashed.""")
                     .example("fastdp events --since 10m"),
-            describe(Command.FLOWS, "", "show who has connected to whom")
-                    .text("""
-                            Lists the connections of the last seven days, by pair of workloads or containers, port and
-                            outcome. The agents must run with `--flows`. Other nodes answer only in a network with a
-                            password. The last lines say what the answer covers.""")
-                    .example("fastdp flows -n shop --outcome blocked --since 2h"),
             describe(Command.BUNDLE, "[FILE]", "collect the data for a bug report")
                     .text("""
                             Writes this node's diagnostic data to one `tar.gz` file, which you can attach to a bug

@@ -1,7 +1,8 @@
 package io.fastdp.agent.cli.help;
 
-import io.fastdp.agent.cli.help.CommandHelp.Entry;
-import io.fastdp.agent.cli.terminal.UsageFormatter;
+import io.fastdp.feature.cli.CommandHelp;
+import io.fastdp.feature.cli.CommandHelp.Entry;
+import io.fastdp.feature.cli.UsageFormatter;
 import java.util.List;
 import java.util.Map;
 

@@ -1,11 +1,11 @@
 package io.fastdp.agent.cli.install;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.docker.DaemonSettings;
+import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,15 +1,15 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.invitation.Invitation;
 import io.fastdp.agent.cli.node.HandBackCommand;
 import io.fastdp.agent.cli.node.ResetCommand;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.diagnostics.host.ServiceJournal;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.flag.FlagException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

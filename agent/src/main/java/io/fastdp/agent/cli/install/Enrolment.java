@@ -5,10 +5,11 @@ import io.fastdp.agent.cli.invitation.MemberSurvey;
 import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.node.NewPasswordCommand;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.Secret;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -112,7 +113,7 @@ final class Enrolment {
     private static void requireMatch(ServiceConfig config, Invitation invitation, String fix)
             throws IOException, FlagException {
         NetworkFlags own = config.networkFlags();
-        Optional<LaunchFlag> flag = own.conflictWith(invitation.flags());
+        Optional<Flag> flag = own.conflictWith(invitation.flags());
         if (flag.isPresent()) {
             throw new IOException("this host has %s, but the invitation has %s: %s"
                     .formatted(own.argument(flag.get()), invitation.flags().argument(flag.get()), fix));

@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.invitation.NetworkFlags;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;

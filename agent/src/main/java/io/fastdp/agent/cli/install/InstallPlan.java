@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.launch.SettingWarning;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.EnvironmentFile;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.flag.FlagException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;

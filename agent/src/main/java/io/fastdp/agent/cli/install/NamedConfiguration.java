@@ -3,25 +3,27 @@ package io.fastdp.agent.cli.install;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import io.fastdp.agent.cli.invitation.NetworkFlags;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
-import java.util.EnumMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The settings of a new network. The chart's {@code configurations.yaml} has their counterparts for Kubernetes. */
 enum NamedConfiguration {
     ENCRYPTED,
-    TRUSTED_LAN(LaunchFlag.DIRECT_ROUTING),
-    NAT(LaunchFlag.NAT_TRAVERSAL);
+    TRUSTED_LAN(Features.flagNamed("direct-routing").orElseThrow()),
+    NAT(Features.flagNamed("nat-traversal").orElseThrow());
 
     /** Docker makes bridged packets pass its firewall rules, so hosts get the eBPF cache in every configuration. */
-    private static final ImmutableList<LaunchFlag> COMMON =
-            ImmutableList.of(LaunchFlag.ISOLATE_SUBNETS, LaunchFlag.EBPF);
+    private static final ImmutableList<Flag> COMMON = ImmutableList.of(
+            LaunchFlag.ISOLATE_SUBNETS, Features.flagNamed("ebpf").orElseThrow());
 
-    private final ImmutableList<LaunchFlag> switches;
+    private final ImmutableList<Flag> switches;
 
-    NamedConfiguration(LaunchFlag... switches) {
+    NamedConfiguration(Flag... switches) {
         this.switches = ImmutableList.copyOf(switches);
     }
 
@@ -34,7 +36,7 @@ enum NamedConfiguration {
     }
 
     NetworkFlags flags(boolean hasPassword) {
-        Map<LaunchFlag, String> values = new EnumMap<>(LaunchFlag.class);
+        Map<Flag, String> values = new TreeMap<>(Flag.ORDER);
         Iterables.concat(COMMON, switches).forEach(flag -> values.put(flag, "true"));
         if (hasPassword) {
             values.put(LaunchFlag.ESP_OFFLOAD, "true");

@@ -1,11 +1,11 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.controller.addressing.RouteOverlap;
 import io.fastdp.controller.addressing.RouteOverlap.HostRoute;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.feature.cli.Option;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import java.util.ArrayList;

@@ -10,15 +10,16 @@ import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchVariable;
 import io.fastdp.agent.cli.launch.LaunchWarnings;
 import io.fastdp.agent.cli.launch.SettingWarning;
-import io.fastdp.agent.cli.terminal.BooleanText;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.diagnostics.host.SystemdArgument;
+import io.fastdp.feature.cli.BooleanText;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.ipam.journal.AllocationStore;
 import java.io.File;
 import java.io.IOException;
@@ -95,7 +96,7 @@ record ServiceConfig(EnvironmentFile file) {
 
     /** Returns those flags of the network to which the host's own flags give no value. */
     private List<String> missingNetworkFlags(InstallOptions options) {
-        Map<LaunchFlag, String> shared =
+        Map<Flag, String> shared =
                 new HashMap<>(options.network().orElse(NetworkFlags.NONE).values());
         if (isEnrolled()) {
             shared.putAll(NetworkFlags.of(FlagParser.parseValid(SystemdArgument.arguments(file.get(FLAGS))))

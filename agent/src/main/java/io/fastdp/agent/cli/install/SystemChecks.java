@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.kubernetes.CniInstaller;
-import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.CniNetworks;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
+import io.fastdp.feature.cli.Option;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

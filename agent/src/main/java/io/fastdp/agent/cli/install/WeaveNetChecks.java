@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.file.Directories;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

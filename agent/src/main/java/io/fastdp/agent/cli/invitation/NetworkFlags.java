@@ -1,30 +1,36 @@
 package io.fastdp.agent.cli.invitation;
 
 import com.google.common.base.Preconditions;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.fastdp.agent.flag.FlagReader;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.feature.flag.FeatureFlag;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.FlagReader;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The values of those launch flags that belong to a network, and not to one host. Immutable. */
-public record NetworkFlags(Map<LaunchFlag, String> values) {
+public record NetworkFlags(Map<Flag, String> values) {
     public static final NetworkFlags NONE = new NetworkFlags(Map.of());
 
     /** A host with another value would not work with the members. */
-    private static final Set<LaunchFlag> BINDING = Sets.immutableEnumSet(
+    private static final Set<Flag> BINDING = shared(
+            FeatureFlag.Scope.BINDING,
             LaunchFlag.PORT,
-            LaunchFlag.TUNNEL_RANGE,
             LaunchFlag.IPALLOC_RANGE,
             LaunchFlag.IPALLOC_DEFAULT_SUBNET,
-            LaunchFlag.FIXED_RANGE,
             LaunchFlag.IPALLOC_RANGE6,
             LaunchFlag.IPV6_ONLY,
             LaunchFlag.MTU,
@@ -33,35 +39,36 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
             LaunchFlag.DNS_DOMAIN);
 
     /** A host takes these over unless it is given other values. */
-    private static final Set<LaunchFlag> INHERITED = Sets.immutableEnumSet(
+    private static final Set<Flag> INHERITED = shared(
+            FeatureFlag.Scope.INHERITED,
             LaunchFlag.ADMIT,
             LaunchFlag.NO_DISCOVERY,
-            LaunchFlag.NAT_TRAVERSAL,
             LaunchFlag.MIN_PROTOCOL_VERSION,
             LaunchFlag.TRUSTED_SUBNETS,
             LaunchFlag.REKEY_AFTER,
             LaunchFlag.ESP_OFFLOAD,
-            LaunchFlag.DIRECT_ROUTING,
-            LaunchFlag.EBPF,
-            LaunchFlag.FLOWS,
-            LaunchFlag.MULTICAST_SNOOPING,
-            LaunchFlag.SOURCE_GUARD,
             LaunchFlag.NO_MASQ6,
             LaunchFlag.RESTRICT_API);
 
-    private static final Set<LaunchFlag> ALL = Sets.union(BINDING, INHERITED);
+    private static final Set<Flag> ALL = Sets.union(BINDING, INHERITED);
 
     /** These protections are off by default in 0.7.0, which may read an invitation, or a host's flags after a rollback. */
-    private static final Set<LaunchFlag> EXPLICIT =
-            Sets.immutableEnumSet(LaunchFlag.MIN_PROTOCOL_VERSION, LaunchFlag.RESTRICT_API);
+    private static final Set<Flag> EXPLICIT = ImmutableSet.of(LaunchFlag.MIN_PROTOCOL_VERSION, LaunchFlag.RESTRICT_API);
 
     public NetworkFlags {
-        values = Maps.immutableEnumMap(values);
+        values = ImmutableSortedMap.copyOf(values, Flag.ORDER);
+    }
+
+    private static Set<Flag> shared(FeatureFlag.Scope scope, LaunchFlag... general) {
+        Stream<Flag> ofFeatures =
+                Features.flags().filter(flag -> flag instanceof FeatureFlag declared && declared.scope() == scope);
+        return Stream.concat(Stream.of(general), ofFeatures)
+                .collect(ImmutableSortedSet.toImmutableSortedSet(Flag.ORDER));
     }
 
     /** Selects the values that differ from the defaults, and the protections that are given explicitly. */
     public static NetworkFlags of(FlagReader all) {
-        Map<LaunchFlag, String> values = Maps.toMap(ALL, flag -> all.text(flag).replaceAll("\\s", ""));
+        Map<Flag, String> values = Maps.toMap(ALL, flag -> all.text(flag).replaceAll("\\s", ""));
         return new NetworkFlags(Maps.filterEntries(
                 values,
                 each -> !each.getValue().equals(each.getKey().defaultValue())
@@ -70,12 +77,12 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
 
     /** Reads the result of {@link #byName}. No other flag is accepted, and no value that would need quotes. */
     static NetworkFlags named(Map<String, String> byName) throws IOException {
-        Map<LaunchFlag, String> values = new EnumMap<>(LaunchFlag.class);
+        Map<Flag, String> values = new TreeMap<>(Flag.ORDER);
         for (Map.Entry<String, String> each : byName.entrySet()) {
             Preconditions.checkArgument(
                     (each.getKey() + each.getValue()).matches("[\\w.,:/-]*"), "a setting has special characters");
             values.put(
-                    LaunchFlag.named(each.getKey())
+                    Features.flagNamed(each.getKey())
                             .filter(ALL::contains)
                             .orElseThrow(() -> new IOException("the invitation sets --" + each.getKey()
                                     + ", which this release does not take over: upgrade fastdp on this host")),
@@ -91,23 +98,23 @@ public record NetworkFlags(Map<LaunchFlag, String> values) {
         return byName;
     }
 
-    public String get(LaunchFlag flag) {
+    public String get(Flag flag) {
         return values.getOrDefault(flag, flag.defaultValue());
     }
 
-    public NetworkFlags without(Predicate<LaunchFlag> unwanted) {
+    public NetworkFlags without(Predicate<Flag> unwanted) {
         return new NetworkFlags(Maps.filterKeys(values, flag -> !unwanted.test(flag)));
     }
 
     /** Returns a flag whose two values cannot be in one network. */
-    public Optional<LaunchFlag> conflictWith(NetworkFlags other) {
+    public Optional<Flag> conflictWith(NetworkFlags other) {
         return BINDING.stream()
                 .filter(flag -> !get(flag).equals(other.get(flag)))
                 .findFirst();
     }
 
-    public String argument(LaunchFlag flag) {
-        return flag.kind() == LaunchFlag.Kind.SWITCH && Boolean.parseBoolean(get(flag))
+    public String argument(Flag flag) {
+        return flag.kind() == Flag.Kind.SWITCH && Boolean.parseBoolean(get(flag))
                 ? flag.dashed()
                 : flag.with(get(flag));
     }

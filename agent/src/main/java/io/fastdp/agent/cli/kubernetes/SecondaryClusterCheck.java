@@ -2,9 +2,9 @@ package io.fastdp.agent.cli.kubernetes;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.launch.KubeadmNetwork;
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;

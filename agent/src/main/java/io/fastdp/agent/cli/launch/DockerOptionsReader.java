@@ -1,11 +1,11 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.dns.DomainNames;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.ipam.address.Cidr;
 import java.nio.file.Path;
 import java.time.Duration;

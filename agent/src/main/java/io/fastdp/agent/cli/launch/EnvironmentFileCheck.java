@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.diagnostics.host.EnvironmentFileMistake;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;

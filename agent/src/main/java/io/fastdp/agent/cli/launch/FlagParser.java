@@ -1,13 +1,13 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.cli.terminal.BooleanText;
-import io.fastdp.agent.cli.terminal.UnicodeDash;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
-import io.fastdp.agent.flag.LaunchFlag.Kind;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.base.text.SpellingSuggestion;
+import io.fastdp.feature.cli.BooleanText;
+import io.fastdp.feature.cli.UnicodeDash;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.Flag.Kind;
+import io.fastdp.feature.flag.FlagException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  */
 public final class FlagParser {
     private static final List<String> NAMES =
-            Arrays.stream(LaunchFlag.values()).map(LaunchFlag::dashed).sorted().toList();
+            Features.allFlags().stream().map(Flag::dashed).sorted().toList();
     private static final Pattern DURATION = Pattern.compile("0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+");
 
     private final List<String> arguments;
@@ -55,7 +55,7 @@ public final class FlagParser {
 
     private FlagValues parse() throws FlagException {
         List<String> peers = new ArrayList<>();
-        Optional<LaunchFlag> precedingSwitch = Optional.empty();
+        Optional<Flag> precedingSwitch = Optional.empty();
         while (position < arguments.size()) {
             String argument = arguments.get(position++);
             if (argument.equals("--")) {
@@ -80,7 +80,7 @@ public final class FlagParser {
     }
 
     /** The word stays a peer, as in Weave Net. */
-    private void warnIfBoolean(String peer, Optional<LaunchFlag> precedingSwitch) {
+    private void warnIfBoolean(String peer, Optional<Flag> precedingSwitch) {
         String what = "\"" + peer + "\" is taken for the name of a peer";
         BooleanText.parse(peer)
                 .ifPresent(
@@ -96,10 +96,10 @@ public final class FlagParser {
                                                                 + "; FASTDP_DOCKER, FASTDP_FLAGS and EXTRA_ARGS hold flags, and are empty for none"))));
     }
 
-    private LaunchFlag flag(String argument) throws FlagException {
+    private Flag flag(String argument) throws FlagException {
         int equals = argument.indexOf('=');
         String typed = equals < 0 ? argument : argument.substring(0, equals);
-        LaunchFlag flag = LaunchFlag.named(typed.substring(typed.startsWith("--") ? 2 : 1))
+        Flag flag = Features.flagNamed(typed.substring(typed.startsWith("--") ? 2 : 1))
                 .orElseThrow(() -> FlagException.badFlag("flag provided but not defined: " + typed
                         + SpellingSuggestion.of(
                                 typed.replaceFirst("^-+", "--"), NAMES, "'fastdp launch --help' lists all")));
@@ -122,7 +122,7 @@ public final class FlagParser {
      *
      * @throws FlagException with the flag and its value; never for a secret, for which any text is valid
      */
-    static String checked(LaunchFlag flag, String value) throws FlagException {
+    static String checked(Flag flag, String value) throws FlagException {
         return switch (flag.kind()) {
             case SWITCH ->
                 Boolean.toString(BooleanText.parse(value).orElseThrow(() -> invalid(flag, value, "not true or false")));
@@ -137,7 +137,7 @@ public final class FlagParser {
         };
     }
 
-    private static int number(LaunchFlag flag, String value) throws FlagException {
+    private static int number(Flag flag, String value) throws FlagException {
         try {
             return Integer.parseInt(value);
         } catch (NumberFormatException e) {
@@ -145,7 +145,7 @@ public final class FlagParser {
         }
     }
 
-    private static FlagException invalid(LaunchFlag flag, String value, String why) {
+    private static FlagException invalid(Flag flag, String value, String why) {
         return FlagException.badFlag("invalid value \"" + value + "\" for flag " + flag.dashed() + ": " + why);
     }
 }

@@ -1,14 +1,15 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagReader;
-import io.fastdp.agent.flag.LaunchFlag;
-import io.fastdp.agent.flag.LaunchFlag.Kind;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.Secret;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.Flag.Kind;
+import io.fastdp.feature.flag.FlagReader;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,13 +26,13 @@ import java.util.stream.Stream;
 public final class FlagValues implements FlagReader {
     private static final Pattern DURATION_PART = Pattern.compile("([0-9.]+)(ns|us|µs|ms|s|m|h)");
 
-    private final Map<LaunchFlag, List<String>> set = new EnumMap<>(LaunchFlag.class);
-    private final Map<LaunchFlag, String> fallback = new EnumMap<>(LaunchFlag.class);
+    private final Map<Flag, List<String>> set = new TreeMap<>(Flag.ORDER);
+    private final Map<Flag, String> fallback = new TreeMap<>(Flag.ORDER);
     private final List<SettingWarning> warnings = new ArrayList<>();
     private List<String> peers = List.of();
     private List<String> variablesWithoutEffect = List.of();
 
-    void set(LaunchFlag flag, String value) {
+    void set(Flag flag, String value) {
         List<String> values = set.computeIfAbsent(flag, f -> new ArrayList<>());
         if (flag.kind() != Kind.LIST) {
             values.clear();
@@ -40,7 +41,7 @@ public final class FlagValues implements FlagReader {
     }
 
     /** Sets a value from the environment, which applies unless the flag is given. */
-    void fallback(LaunchFlag flag, String value) {
+    void fallback(Flag flag, String value) {
         fallback.put(flag, value);
     }
 
@@ -70,17 +71,17 @@ public final class FlagValues implements FlagReader {
         return peers;
     }
 
-    Set<LaunchFlag> given() {
+    Set<Flag> given() {
         return set.keySet();
     }
 
     @Override
-    public boolean isGiven(LaunchFlag flag) {
+    public boolean isGiven(Flag flag) {
         return set.containsKey(flag);
     }
 
     @Override
-    public String text(LaunchFlag flag) {
+    public String text(Flag flag) {
         List<String> values = set.get(flag);
         if (values != null) {
             return values.get(values.size() - 1);
@@ -89,8 +90,13 @@ public final class FlagValues implements FlagReader {
         return fallback.getOrDefault(flag, isSecondaryRange ? NetworkRole.SECONDARY_RANGE : flag.defaultValue());
     }
 
+    @Override
+    public boolean isOn(String flagName) {
+        return Features.flagNamed(flagName).map(this::on).orElse(false);
+    }
+
     /** Returns a duration, clamped to the maximum of 292 years. */
-    Duration duration(LaunchFlag flag) {
+    Duration duration(Flag flag) {
         BigDecimal nanos = DURATION_PART
                 .matcher(text(flag))
                 .results()
@@ -124,7 +130,7 @@ public final class FlagValues implements FlagReader {
         return Stream.concat(flags, peers.stream()).collect(Collectors.joining(" "));
     }
 
-    private static String shown(LaunchFlag flag, List<String> values) {
+    private static String shown(Flag flag, List<String> values) {
         return switch (flag.kind()) {
             case SECRET -> Secret.REDACTED;
             case LIST -> "[" + String.join(" ", values) + "]";

@@ -1,6 +1,6 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagException;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.mesh.peer.PeerName;
 
 /**

@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.netlink.Sysctl;

@@ -1,12 +1,12 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.config.Secret;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.netlink.NetlinkException;
 import java.io.PrintStream;

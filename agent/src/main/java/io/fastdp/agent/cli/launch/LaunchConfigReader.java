@@ -2,16 +2,11 @@ package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
 import io.fastdp.agent.cli.invitation.NetworkFlags;
-import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.feature.Features;
-import io.fastdp.agent.feature.FixedAddressFeature;
-import io.fastdp.agent.feature.NatFeature;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.FlagReader;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.FeatureSettings;
+import io.fastdp.controller.config.FixedRange;
 import io.fastdp.controller.config.HostHeader;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
@@ -20,6 +15,12 @@ import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.Secret;
+import io.fastdp.controller.config.TunnelRange;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.FlagReader;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
 import io.fastdp.ipam.address.Cidr;
@@ -143,7 +144,7 @@ public final class LaunchConfigReader {
                 "its containers cannot reach a DNS server on the host");
     }
 
-    private void refuse(LaunchFlag flag, String reason) throws FlagException {
+    private void refuse(Flag flag, String reason) throws FlagException {
         refuseIf(values.on(flag), flag.dashed(), reason);
     }
 
@@ -212,7 +213,7 @@ public final class LaunchConfigReader {
                 Optional.empty(),
                 values.trustedSubnets(),
                 values.prefixes(LaunchFlag.ADMIT),
-                features.get(NatFeature.Settings.class).tunnelRange(),
+                features.get(TunnelRange.class).range(),
                 rekeyAfter(),
                 minProtocol,
                 targets());
@@ -265,7 +266,7 @@ public final class LaunchConfigReader {
                         + " nftables or off, not \"" + text + "\""));
     }
 
-    private Optional<String> deviceName(LaunchFlag flag) throws FlagException {
+    private Optional<String> deviceName(Flag flag) throws FlagException {
         Optional<String> name = values.nonBlank(flag);
         if (name.isPresent()
                 && (name.get().length() >= IFNAMSIZ || name.get().chars().anyMatch(c -> c <= ' ' || c == '/'))) {
@@ -285,7 +286,7 @@ public final class LaunchConfigReader {
                 hostNames(LaunchFlag.HTTP_ALLOWED_HOSTS));
     }
 
-    private Set<String> hostNames(LaunchFlag flag) throws FlagException {
+    private Set<String> hostNames(Flag flag) throws FlagException {
         Set<String> names = new HashSet<>();
         for (String text : Splitter.onPattern("[,\\s]").omitEmptyStrings().split(values.text(flag))) {
             String fault = flag.dashed() + ": \"" + text + "\" is not a host name; list each name in full";
@@ -294,7 +295,7 @@ public final class LaunchConfigReader {
         return Set.copyOf(names);
     }
 
-    private Optional<Path> socket(LaunchFlag flag) throws FlagException {
+    private Optional<Path> socket(Flag flag) throws FlagException {
         Optional<String> text = values.nonBlank(flag);
         if (text.isPresent()
                 && (!text.get().startsWith("/")
@@ -305,7 +306,7 @@ public final class LaunchConfigReader {
         return text.map(Path::of);
     }
 
-    private Optional<ListenAddress> listener(LaunchFlag flag) throws FlagException {
+    private Optional<ListenAddress> listener(Flag flag) throws FlagException {
         Optional<String> text = values.nonBlank(flag);
         Optional<ListenAddress> address = text.flatMap(ListenAddress::parse);
         if (text.isPresent() && address.isEmpty()) {
@@ -341,7 +342,7 @@ public final class LaunchConfigReader {
                 values.subnet(LaunchFlag.IPALLOC_DEFAULT_SUBNET),
                 values.nonBlank(LaunchFlag.IPALLOC_INIT),
                 ipv6Range(),
-                features.get(FixedAddressFeature.Settings.class).range(),
+                features.get(FixedRange.class).range(),
                 features.get(IsolatedSubnets.class));
     }
 
@@ -370,7 +371,7 @@ public final class LaunchConfigReader {
      */
     private List<String> withoutEffect() {
         List<String> lines = new ArrayList<>();
-        for (LaunchFlag flag : values.given()) {
+        for (Flag flag : values.given()) {
             boolean asks = !values.text(flag).isBlank() && !values.text(flag).equals("false");
             if (!flag.hasEffect() && asks) {
                 lines.add("Flag " + flag.dashed() + " has no effect yet: " + flag.group().reason);

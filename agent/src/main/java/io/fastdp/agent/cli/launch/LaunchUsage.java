@@ -1,9 +1,11 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.cli.help.CommandHelp;
 import io.fastdp.agent.cli.help.HelpFormatter;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.CommandHelp;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -32,7 +34,7 @@ public final class LaunchUsage {
                         "The host name or IP address of another node to connect to. One peer is enough, because"
                                 + " the agent learns about the rest from it. The default port is the value of `--port`.");
         Map<LaunchFlag.Group, String> ignored = new EnumMap<>(LaunchFlag.Group.class);
-        for (LaunchFlag flag : LaunchFlag.values()) {
+        for (Flag flag : Features.allFlags()) {
             if (flag.hasEffect()) {
                 help.entry(flag.group().title, flag.term(), flag.help());
             } else {

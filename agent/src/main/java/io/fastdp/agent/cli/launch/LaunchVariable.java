@@ -1,16 +1,17 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.feature.Features;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.feature.cli.BooleanText;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** An environment variable that provides the default of a launch flag. */
-public record LaunchVariable(String name, LaunchFlag flag) {
+public record LaunchVariable(String name, Flag flag) {
     public static final LaunchVariable WEAVE_PASSWORD = new LaunchVariable("WEAVE_PASSWORD", LaunchFlag.PASSWORD);
     public static final LaunchVariable WEAVE_PASSWORD_FILE =
             new LaunchVariable("WEAVE_PASSWORD_FILE", LaunchFlag.PASSWORD_FILE);
@@ -30,7 +31,7 @@ public record LaunchVariable(String name, LaunchFlag flag) {
 
     static final String WHY_UNUSED = "the agent does not run in a container, and finds Docker through --docker-api";
 
-    static LaunchVariable of(LaunchFlag flag) {
+    static LaunchVariable of(Flag flag) {
         return new LaunchVariable(flag.name(), flag);
     }
 
@@ -93,7 +94,7 @@ public record LaunchVariable(String name, LaunchFlag flag) {
         if (isOnWheneverSet()) {
             return "true";
         }
-        if (flag.kind() == LaunchFlag.Kind.SWITCH) {
+        if (flag.kind() == Flag.Kind.SWITCH) {
             return BooleanText.parse(value)
                     .orElseThrow(() -> FlagException.badFlag(
                             "environment variable " + name() + " is \"" + value + "\": set it to 1 or 0"))

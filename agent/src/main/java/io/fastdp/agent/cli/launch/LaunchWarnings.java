@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

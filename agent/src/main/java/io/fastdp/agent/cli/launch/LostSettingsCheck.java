@@ -1,7 +1,5 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -10,6 +8,8 @@ import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.report.LegacyText;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.ipam.journal.SavedRange;

@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
-import io.fastdp.agent.cli.terminal.BooleanText;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.feature.cli.BooleanText;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.route.IpPrefix;

@@ -1,9 +1,9 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.PasswordSource;
 import io.fastdp.controller.config.Secret;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.LinkedHashSet;

@@ -2,8 +2,8 @@ package io.fastdp.agent.cli.launch;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.ipam.journal.WeaveNetDataFile;
 import io.fastdp.mesh.peer.PeerName;
 import java.nio.ByteBuffer;

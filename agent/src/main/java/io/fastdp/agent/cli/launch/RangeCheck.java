@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.addressing.RouteOverlap;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.IpPrefix;

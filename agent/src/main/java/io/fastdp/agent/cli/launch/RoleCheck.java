@@ -1,9 +1,9 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.host.CniNetworks;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;

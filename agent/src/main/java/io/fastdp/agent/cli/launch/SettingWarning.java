@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.feature.cli.BooleanText;
 import java.util.Map;
 import java.util.Optional;
 

@@ -6,18 +6,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
 
 /**
- * Static helpers for running the agent as a systemd service. They notify systemd that the agent is ready, detect
- * whether an output stream goes to the journal, and tell whether the unit file is installed.
+ * Static helpers for running the agent as a systemd service. They notify systemd that the agent is ready, and
+ * detect whether an output stream goes to the journal.
  */
 public final class SystemdService {
-    /** The unit files that bootstrap-node and the Debian package install. */
-    public static final List<Path> UNITS =
-            List.of(Path.of("/etc/systemd/system/fastdp.service"), Path.of("/usr/lib/systemd/system/fastdp.service"));
 
     /** {@code NOTIFY_SOCKET}, which the launcher moves out of the environment so that the agent's children do not inherit it. */
     private static final String NOTIFY_SOCKET = "fastdp.notify";
@@ -53,10 +49,5 @@ public final class SystemdService {
         } catch (IOException e) {
             return false;
         }
-    }
-
-    /** Returns whether the agent is installed as a systemd service on this host. */
-    public static boolean isInstalled() {
-        return UNITS.stream().anyMatch(Files::exists);
     }
 }

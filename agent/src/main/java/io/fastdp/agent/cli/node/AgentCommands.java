@@ -1,15 +1,15 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,8 @@ public final class AgentCommands {
     /** The response of Weave Net's status templates for a disabled service. */
     private static final String NO_SUCH_SERVICE = "error during template execution";
 
-    private static final Set<String> PAGES = Set.of("targets", "connections", "peers", "dns", "ipam");
+    /** The built-in topics of {@code fastdp status}. */
+    public static final Set<String> PAGES = Set.of("targets", "connections", "peers", "dns", "ipam");
 
     /** The HTTP status of the overview while the agent is running but not ready. */
     private static final int UNAVAILABLE = 503;

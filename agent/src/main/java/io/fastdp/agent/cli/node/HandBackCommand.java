@@ -1,18 +1,18 @@
 package io.fastdp.agent.cli.node;
 
 import io.fastdp.agent.WeaveNetHandBackResult;
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.kubernetes.CniInstaller;
 import io.fastdp.agent.cli.launch.HostIdentity;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.dns.StandbyForwarderClient;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;

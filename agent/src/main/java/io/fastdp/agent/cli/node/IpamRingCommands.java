@@ -1,15 +1,15 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
-import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.http.HttpReply;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentTimeoutException;
+import io.fastdp.feature.client.ResponseTimeout;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.Secret;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.UsageException;
 import java.security.SecureRandom;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
-import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.ResponseTimeout;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.nio.file.Path;

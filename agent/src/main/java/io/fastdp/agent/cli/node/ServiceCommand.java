@@ -1,10 +1,10 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.launch.SystemdService;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.process.ChildProcess;
+import io.fastdp.diagnostics.host.ServiceUnit;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public final class ServiceCommand {
     public ServiceCommand(String verb, Console console) {
         this(
                 verb,
-                SystemdService.UNITS,
+                ServiceUnit.UNITS,
                 command -> new ChildProcess(new ProcessBuilder(command).inheritIO())
                         .run()
                         .status(),

@@ -1,12 +1,8 @@
 package io.fastdp.agent.status.text;
 
 import com.google.common.collect.Iterators;
-import io.fastdp.agent.feature.DirectRoutingFormatter;
-import io.fastdp.agent.feature.Feature;
-import io.fastdp.agent.feature.Features;
-import io.fastdp.agent.feature.NatFormatter;
+import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.agent.status.IpamFormatter;
 import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.controller.config.NetworkRole;
@@ -69,10 +65,7 @@ public final class StatusText {
         line(page, "TrustedSubnets", list(router.trustedSubnets()));
         status.dataPath().fallbackDescription().ifPresent(type -> line(page, "BridgeType", type));
         router.podMtu().ifPresent(pod -> line(page, "PodMTU", pod.mtu() + " (" + pod.reason() + ")"));
-        for (Feature<?, ?> feature : Features.ALL) {
-            String label = feature.declaration().label();
-            Features.summary(feature, status).ifPresent(text -> line(page, label, text));
-        }
+        FeatureSnapshot.all(status).forEach(feature -> line(page, feature.label(), feature.summary()));
         status.host().rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));
         services(page, status);
         return page.toString();
@@ -137,8 +130,8 @@ public final class StatusText {
     public static String connections(AgentStatus status) {
         StringBuilder page = new StringBuilder();
         RouterReport router = status.router();
-        ConnectionRouting routing = new ConnectionRouting(status);
-        Optional<NatReport> nat = NatFormatter.report(status);
+        var notes = FeatureSnapshot.connectionNotes(status);
+        Optional<NatReport> nat = FeatureSnapshot.sections(status).get(NatReport.SECTION);
         for (ConnectionReport connection : router.connections()) {
             page.append(arrow(connection.outbound()));
             padded(page, connection.address(), ADDRESS_WIDTH);
@@ -153,7 +146,7 @@ public final class StatusText {
             connection
                     .wireGuard()
                     .ifPresent(endpoint -> page.append(" wireguard=").append(endpoint));
-            page.append(DirectRoutingFormatter.attribute(routing, connection));
+            notes.apply(connection).forEach(note -> page.append(note.text()));
             connection
                     .fallbackText()
                     .ifPresent(reason -> page.append(" reason=").append(reason));

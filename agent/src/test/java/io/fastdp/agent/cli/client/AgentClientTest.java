@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.agent.cli.ScriptedAgent;
 import io.fastdp.base.http.HttpReply;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.AgentTimeoutException;
+import io.fastdp.feature.client.ResponseTimeout;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.agent.cli.ScriptedAgent;
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.container.AttachedInterfaces.Port;
-import io.fastdp.agent.cli.terminal.Command;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.attach.PodRef;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.fastdp.agent.cli.datapath;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.UsageException;
 import io.fastdp.netlink.testing.FakeRouteKernel;
 import io.fastdp.odp.testing.FakeOvsKernel;
 import java.io.ByteArrayOutputStream;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.ScriptedAgent;
-import io.fastdp.agent.cli.client.AgentClient;
+import io.fastdp.feature.client.AgentClient;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

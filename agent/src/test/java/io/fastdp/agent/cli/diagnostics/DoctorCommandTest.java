@@ -2,20 +2,17 @@ package io.fastdp.agent.cli.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
 import io.fastdp.diagnostics.doctor.finding.ClusterFindings;
 import io.fastdp.diagnostics.doctor.finding.ClusterFindings.Shared;
+import io.fastdp.diagnostics.doctor.finding.DoctorNote;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.Finding.Severity;
-import io.fastdp.diagnostics.flooding.FloodedTraffic;
-import io.fastdp.diagnostics.report.MulticastReport;
-import io.fastdp.diagnostics.report.MulticastReport.FloodedPeer;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.rpc.RpcResult.Detail;
-import io.fastdp.multicast.group.FloodReason;
+import io.fastdp.feature.cli.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -77,53 +74,16 @@ class DoctorCommandTest {
     }
 
     @Test
-    void possibleDirectRoutingIsANote() {
-        DoctorNote note =
-                DoctorNote.ofDirectRouting(List.of("node02", "node03")).get(0);
+    void aNoteHasItsDetailsInJson() {
+        DoctorNote note = new DoctorNote(
+                "2 other nodes are on",
+                "--direct-routing",
+                new DoctorNote.Peers(Optional.empty(), List.of("node02", "node03")));
 
         assertThat(note.text()).startsWith("note: 2 other nodes are on").contains("\n    fix: ", "--direct-routing");
         assertThat(DoctorCommand.json(List.of(), List.of(), new NodeVersions(), List.of(note)))
                 .startsWith("{\"findings\":[],\"notSeen\":[],\"notes\":[{\"what\":")
                 .endsWith("\"peers\":[\"node02\",\"node03\"]}]}");
-        assertThat(DoctorNote.ofDirectRouting(List.of())).isEmpty();
-    }
-
-    @Test
-    void muchFloodedMulticastIsANote() {
-        assertThat(DoctorNote.ofFloodedTraffic(new FloodedTraffic(9_000_000, 0, 1_000_000)))
-                .singleElement()
-                .extracting(DoctorNote::text)
-                .asString()
-                .contains("90% of this node's traffic (9.0 Mbit/s)", "--multicast-snooping");
-        assertThat(DoctorNote.ofFloodedTraffic(FloodedTraffic.NONE)).isEmpty();
-    }
-
-    @Test
-    void nodesThatAreSentAllGroupsAreOneNoteForEachReason() {
-        List<FloodedPeer> peers = List.of(
-                new FloodedPeer("00:00:00:00:00:02", "node02", FloodReason.NOT_ANNOUNCED),
-                new FloodedPeer("00:00:00:00:00:03", "", FloodReason.QUERIER));
-
-        assertThat(DoctorNote.ofFloodedNodes(new MulticastReport(
-                        Optional.empty(),
-                        Optional.of(FloodReason.QUERIER),
-                        new MulticastReport.Counts(0, 0, 0, 0, 0, 0, 0),
-                        peers)))
-                .extracting(DoctorNote::what)
-                .satisfiesExactly(
-                        what -> assertThat(what)
-                                .startsWith("node02 is sent all multicast groups: the agent runs without"),
-                        what -> assertThat(what).startsWith("this node, 00:00:00:00:00:03 are sent all"));
-    }
-
-    @Test
-    void aSnoopingFaultOfThisNodeIsNotRepeatedAsANote() {
-        assertThat(DoctorNote.ofFloodedNodes(new MulticastReport(
-                        Optional.empty(),
-                        Optional.of(FloodReason.CANNOT_SNOOP),
-                        new MulticastReport.Counts(0, 0, 0, 0, 0, 0, 0),
-                        List.of())))
-                .isEmpty();
     }
 
     @Test

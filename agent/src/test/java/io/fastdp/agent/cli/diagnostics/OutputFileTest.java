@@ -3,7 +3,7 @@ package io.fastdp.agent.cli.diagnostics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.feature.cli.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

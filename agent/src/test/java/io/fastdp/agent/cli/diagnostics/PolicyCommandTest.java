@@ -3,7 +3,7 @@ package io.fastdp.agent.cli.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.ScriptedAgent;
-import io.fastdp.agent.cli.client.AgentClient;
+import io.fastdp.feature.client.AgentClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,10 @@ package io.fastdp.agent.cli.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.diagnostics.report.Section;
 import io.fastdp.diagnostics.verify.LossCheck;
-import io.fastdp.diagnostics.verify.MulticastCheck;
 import io.fastdp.diagnostics.verify.ReachabilityMatrix;
+import io.fastdp.multicast.verify.MulticastCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +21,8 @@ class VerifyOutputTest {
                 Optional.of(List.of()),
                 List.of(new VerifyCommand.Throughput("a", "b", 900)),
                 List.of(new VerifyCommand.DirectPath("a", "b", 6)),
-                new MulticastCheck.Summary(List.of("239.1.1.1"), 3, 2, 1, List.of("b"), List.of()),
+                new Section<>("multicast", MulticastCheck.Summary.class)
+                        .with(new MulticastCheck.Summary(List.of("239.1.1.1"), 3, 2, 1, List.of("b"), List.of())),
                 Set.of("c"),
                 new LossCheck(400, 2, List.of(new LossCheck.Direction("a", "b", 7)), List.of(), List.of()));
 

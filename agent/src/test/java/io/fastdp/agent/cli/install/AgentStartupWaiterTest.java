@@ -3,8 +3,8 @@ package io.fastdp.agent.cli.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.ScriptedAgent;
-import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.fastdp.agent.cli.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.feature.cli.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

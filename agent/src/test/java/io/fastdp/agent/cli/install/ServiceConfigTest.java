@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.EnvironmentFile;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

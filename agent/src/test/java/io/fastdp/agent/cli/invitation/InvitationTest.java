@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.common.base.Splitter;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.controller.config.Secret;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ class InvitationTest {
             new NetworkFlags(Map.of(
                     LaunchFlag.IPALLOC_RANGE,
                     "10.9.0.0/16",
-                    LaunchFlag.EBPF,
+                    Features.flagNamed("ebpf").orElseThrow(),
                     "true",
                     LaunchFlag.RESTRICT_API,
                     "false",

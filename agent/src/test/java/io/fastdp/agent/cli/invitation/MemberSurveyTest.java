@@ -3,9 +3,9 @@ package io.fastdp.agent.cli.invitation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.controller.overlay.MeshConfigFactory;
+import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.MeshEvent;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.AgentExtension;
-import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.agent.kubernetes.MembershipMarker;
 import io.fastdp.agent.kubernetes.RangeAgreement;
@@ -12,6 +11,7 @@ import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.feature.cli.Console;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
 import io.fastdp.ipam.AddressAssignments;

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.ProgramVersion;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.UsageException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

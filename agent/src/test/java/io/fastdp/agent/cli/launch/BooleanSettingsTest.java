@@ -2,9 +2,10 @@ package io.fastdp.agent.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.cli.terminal.Arguments;
-import io.fastdp.agent.cli.terminal.Option;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,8 @@ class BooleanSettingsTest {
         assertThat(List.of(
                         variables.isPrepared(),
                         FlagParser.parse(List.of("--no-dns=" + word)).on(LaunchFlag.NO_DNS),
-                        LaunchVariable.of(LaunchFlag.SOURCE_GUARD).isOn(Map.of("SOURCE_GUARD", word)),
+                        LaunchVariable.of(Features.flagNamed("source-guard").orElseThrow())
+                                .isOn(Map.of("SOURCE_GUARD", word)),
                         Arguments.parse(List.of("--json=" + word), Set.of(Option.JSON), "")
                                 .has(Option.JSON)))
                 .containsOnly(isOn);

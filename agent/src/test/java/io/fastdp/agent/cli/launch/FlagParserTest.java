@@ -3,8 +3,10 @@ package io.fastdp.agent.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.agent.flag.FlagException;
-import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.feature.flag.Flag;
+import io.fastdp.feature.flag.FlagException;
+import io.fastdp.feature.flag.LaunchFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -103,7 +105,7 @@ class FlagParserTest {
         Random random = new Random(11);
         List<String> pieces =
                 new ArrayList<>(List.of("-", "--", "=", "--=", "-=", "", "true", "7", "--\u0000", "-\uD800"));
-        for (LaunchFlag flag : LaunchFlag.values()) {
+        for (Flag flag : Features.allFlags()) {
             pieces.add(flag.dashed());
             pieces.add(flag.dashed() + "=");
             pieces.add(flag.dashed() + "=1");

@@ -2,7 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.flag.FlagException;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.kubernetes.api.ApiException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package io.fastdp.agent.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.agent.feature.DirectRoutingFeature;
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.direct.status.DirectRoutingFeature;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
 import io.fastdp.ipam.address.Cidr;

@@ -2,8 +2,8 @@ package io.fastdp.agent.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.flag.LaunchFlag;
-import java.util.Arrays;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.feature.flag.Flag;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -114,8 +114,8 @@ class LaunchFlagTest {
 
     @Test
     void namesKindsAndDefaultsArePinned() {
-        String actual = Arrays.stream(LaunchFlag.values())
-                .sorted(Comparator.comparing(LaunchFlag::flagName))
+        String actual = Features.allFlags().stream()
+                .sorted(Comparator.comparing(Flag::flagName))
                 .map(flag -> flag.flagName() + " " + flag.kind() + " \"" + flag.defaultValue() + "\"\n")
                 .collect(Collectors.joining());
 
@@ -165,8 +165,8 @@ class LaunchFlagTest {
 
     @Test
     void usageNamesEveryFlag() {
-        for (LaunchFlag flag : LaunchFlag.values()) {
-            String term = flag.dashed() + (flag.kind() == LaunchFlag.Kind.SWITCH ? "" : " [A-Z].*");
+        for (Flag flag : Features.allFlags()) {
+            String term = flag.dashed() + (flag.kind() == Flag.Kind.SWITCH ? "" : " [A-Z].*");
             assertThat(LaunchUsage.help().sections().entrySet())
                     .as("the sections of LaunchUsage that describe %s", flag.dashed())
                     .filteredOn(section -> section.getValue().stream()

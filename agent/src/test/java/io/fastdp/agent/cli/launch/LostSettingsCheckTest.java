@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.ipam.AddressAssignment;
 import io.fastdp.ipam.AddressAssignments;
 import io.fastdp.ipam.AllocatorChange;

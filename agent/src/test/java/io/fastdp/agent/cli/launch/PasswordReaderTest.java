@@ -3,9 +3,9 @@ package io.fastdp.agent.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.agent.flag.FlagException;
 import io.fastdp.controller.config.PasswordSource;
 import io.fastdp.controller.config.Secret;
+import io.fastdp.feature.flag.FlagException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

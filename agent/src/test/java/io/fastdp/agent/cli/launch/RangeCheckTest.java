@@ -2,7 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.flag.FlagException;
+import io.fastdp.feature.flag.FlagException;
 import io.fastdp.ipam.address.Cidr;
 import java.util.List;
 import java.util.Optional;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.agent.cli.ScriptedAgent;
-import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.fastdp.agent.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.kubernetes.SetupCniCommand;
-import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.feature.cli.Console;
 import io.fastdp.ipam.journal.AllocationStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,9 +3,10 @@ package io.fastdp.agent.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.ScriptedAgent;
-import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.multicast.status.MulticastStatusCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -9,6 +9,6 @@ import java.util.List;
  * was already read from a node and returns the faults that it finds. A pure function.
  */
 @FunctionalInterface
-interface Check {
+public interface Check {
     List<Finding> of(NodeReadings readings);
 }

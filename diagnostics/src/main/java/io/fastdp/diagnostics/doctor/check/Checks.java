@@ -3,8 +3,6 @@ package io.fastdp.diagnostics.doctor.check;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
-import io.fastdp.diagnostics.doctor.reading.NodeReadings.Devices;
-import io.fastdp.diagnostics.doctor.reading.NodeReadings.Host;
 import io.fastdp.diagnostics.report.AgentReport;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,8 +17,6 @@ public final class Checks {
             new AttachedBridgeCheck(),
             new KernelCheck(),
             new ConnectionCheck(),
-            new DirectRoutingCheck(),
-            new SnoopingCheck(),
             new FileCheck(),
             new AddressCheck(),
             new ClusterCidrCheck(),
@@ -40,25 +36,12 @@ public final class Checks {
                 .toList();
     }
 
-    /** The notes about optional features. */
-    public static List<Finding> advice(
-            AgentReport report, Devices devices, List<PodInterfaceSnapshot> pods, Host host) {
-        List<Finding> notes = new ArrayList<>(NatAdvice.notes(report));
-        FixedRangeAdvice.note(report).ifPresent(notes::add);
-        CacheAdvice.note(report, wouldCacheHelp(devices, pods, host)).ifPresent(notes::add);
+    /** The notes about built-in settings. */
+    public static List<Finding> advice(AgentReport report, List<PodInterfaceSnapshot> pods) {
+        List<Finding> notes = new ArrayList<>();
         EspOffloadAdvice.note(report, EspOffloadAdvice::kernelLacks).ifPresent(notes::add);
         notes.addAll(AdmissionAdvice.notes(report));
         notes.addAll(SecurityAdvice.notes(report, pods));
         return notes;
-    }
-
-    private static boolean wouldCacheHelp(Devices devices, List<PodInterfaceSnapshot> pods, Host host) {
-        long sent = pods.stream()
-                .mapToLong(pod -> host.increaseOf("received " + pod.port()))
-                .sum();
-        return sent >= CacheAdvice.BUSY
-                && !devices.isSecondary()
-                && host.filtersBridged()
-                && CacheAdvice.kernelHasTcx();
     }
 }

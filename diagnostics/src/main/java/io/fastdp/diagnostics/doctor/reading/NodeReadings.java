@@ -5,13 +5,12 @@ import io.fastdp.controller.device.BridgeFeature;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
+import io.fastdp.diagnostics.doctor.finding.DoctorNote;
 import io.fastdp.diagnostics.doctor.finding.Finding;
-import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.report.AgentReport;
-import io.fastdp.diagnostics.report.MulticastReport;
 import io.fastdp.firewall.InstalledRules;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Everything that {@code fastdp doctor} read from one node. It is the input of all checks. Immutable.
@@ -41,11 +41,10 @@ import java.util.stream.Collectors;
  * @param filter the firewall's effect on traffic
  * @param bridgeDropRules the firewall rules that drop traffic to bridges added with {@code fastdp attach-bridge}, by
  *     bridge name
- * @param directPeers the nodes to which direct routing would be possible; empty if the agent has it turned on
- * @param flooded the multicast that snooping could save; none unless the agent lacks snooping and the traffic was sampled
  * @param host the kernel's settings and counters
  * @param files the state of the agent's disk and of the CNI configuration
- * @param external the findings of the {@link ExternalCheck}s
+ * @param external the findings of the {@link ExternalCheck}s and of the features
+ * @param advice the features' notes
  * @param load the CPU load
  * @param unseen the parts that could not be read, one line per reason
  */
@@ -57,13 +56,31 @@ public record NodeReadings(
         List<Duplicate> duplicates,
         Filter filter,
         Map<String, String> bridgeDropRules,
-        List<String> directPeers,
-        FloodedTraffic flooded,
+
         Host host,
         HostFiles files,
         List<Finding> external,
+        List<DoctorNote> advice,
         CpuLoad load,
         List<String> unseen) {
+    /** Adds the features' results, and replaces the list of what could not be read. */
+    public NodeReadings with(List<Finding> findings, List<DoctorNote> notes, List<String> allUnseen) {
+        List<Finding> all = Stream.concat(findings.stream(), external.stream()).toList();
+        return new NodeReadings(
+                agent,
+                service,
+                devices,
+                pods,
+                duplicates,
+                filter,
+                bridgeDropRules,
+                host,
+                files,
+                all,
+                notes,
+                load,
+                allUnseen);
+    }
 
     /**
      * Whether not even the devices could be read, so that an absence of findings means nothing. Every host has a
@@ -92,26 +109,6 @@ public record NodeReadings(
     /** The version of the agent, if it responds. */
     public Optional<String> agentVersion() {
         return agent.report().flatMap(AgentReport::version);
-    }
-
-    /** The nodes to which this node could route directly if both agents had {@code --direct-routing}. */
-    public List<String> directRoutingCandidates() {
-        return devices.isSecondary() ? List.of() : directPeers;
-    }
-
-    /** What the agent reported about multicast snooping both at the start of the scan and at its end. */
-    public Optional<MulticastReport> lastingMulticast() {
-        return agent.earlier()
-                .flatMap(AgentReport::multicast)
-                .flatMap(before -> agent.report()
-                        .flatMap(AgentReport::multicast)
-                        .map(now -> new MulticastReport(
-                                now.error().filter(any -> before.error().isPresent()),
-                                now.flood().filter(any -> before.flood().equals(now.flood())),
-                                now.counts(),
-                                now.floodedPeers().stream()
-                                        .filter(Set.copyOf(before.floodedPeers())::contains)
-                                        .toList())));
     }
 
     /**

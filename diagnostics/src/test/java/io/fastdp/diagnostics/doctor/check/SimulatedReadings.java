@@ -14,7 +14,6 @@ import io.fastdp.diagnostics.doctor.reading.NodeReadings.Filter;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Host;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.HostFiles;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Service;
-import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
@@ -50,18 +49,18 @@ public final class SimulatedReadings {
 
     private static final int UP = 1;
 
-    AgentSnapshot.State state = AgentSnapshot.State.RESPONDING;
+    public AgentSnapshot.State state = AgentSnapshot.State.RESPONDING;
     private final List<Problem> problems = new ArrayList<>();
-    List<String> connections = new ArrayList<>(List.of(ESTABLISHED));
+    public List<String> connections = new ArrayList<>(List.of(ESTABLISHED));
     String router = "\"Port\":6783";
-    String ipam =
+    public String ipam =
             "\"Range\":\"10.32.0.0/12\",\"Entries\":[{\"Peer\":\"00:00:00:00:00:02\",\"Nickname\":\"node02\",\"Size\":9,\"IsKnownPeer\":true}]";
 
     /** Further top-level fields. Without {@code Problems}, the connections get their codes as those of Weave Net do. */
-    String codes = "";
+    public String codes = "";
 
-    Map<StatusSource.Counter, Long> agentGrown = new HashMap<>();
-    Optional<Service> service =
+    public Map<StatusSource.Counter, Long> agentGrown = new HashMap<>();
+    public Optional<Service> service =
             Optional.of(new Service("active", "running", 0, Optional.empty(), Optional.empty(), List.of()));
     List<Link> links = new ArrayList<>(List.of(
             link(1, "lo", "", 0, UP),
@@ -119,18 +118,21 @@ public final class SimulatedReadings {
     CpuLoad load = new CpuLoad(1, 0, false, Duration.ZERO, Duration.ZERO, false);
     Map<String, String> refusals = Map.of();
     /** The report's section on direct routing; blank for an agent without the flag. */
-    String directRouting = "";
+    public String directRouting = "";
 
     /** The report's section on multicast snooping; blank for an agent without the flag. */
-    String multicast = "";
+    public String multicast = "";
 
-    static String connection(String state, String info, String attributes) {
+    /** The check of an optional feature, which runs beside the built-in ones. */
+    public Check feature = readings -> List.of();
+
+    public static String connection(String state, String info, String attributes) {
         return "{\"Address\":\"172.17.0.12:6783\",\"Outbound\":true,\"State\":\"%s\",\"Info\":\"%s\",\"Attrs\":%s}"
                 .formatted(state, info, attributes);
     }
 
     /** A connection that has fallen back to sleeve, with the code and the text of the reason. */
-    static String overSleeve(String code, String reason, boolean encrypted) {
+    public static String overSleeve(String code, String reason, boolean encrypted) {
         return """
                 {"Address":"172.17.0.12:6783","Outbound":true,"State":"established",
                  "Info":"sleeve 00:00:00:00:00:02(node02)","Name":"00:00:00:00:00:02","NickName":"node02",
@@ -225,16 +227,15 @@ public final class SimulatedReadings {
                 duplicates,
                 new Filter(rules, blocks, services, cuts, false, clusterCidrs, List.of()),
                 refusals,
-                List.of(),
-                FloodedTraffic.NONE,
                 new Host(settings, grown, neighbours),
                 files,
                 external,
+                List.of(),
                 load,
                 List.of());
     }
 
-    AgentReport report() {
+    public AgentReport report() {
         String allocator = ipam.isEmpty() ? "" : ",\"IPAM\":{\"PendingAllocates\":null," + ipam + "}";
         String text =
                 "{\"Router\":{\"Name\":\"00:00:00:00:00:01\",\"NickName\":\"node01\",\"UnicastRoutes\":[],\"MACs\":null,%s,\"Connections\":[%s]}%s%s}"
@@ -258,28 +259,29 @@ public final class SimulatedReadings {
         return all;
     }
 
-    void add(ProblemCode code, String text) {
+    public void add(ProblemCode code, String text) {
         problems.add(new Problem(code, text));
     }
 
-    void add(Problem problem) {
+    public void add(Problem problem) {
         problems.add(problem);
     }
 
     /** Leaves the node without a kernel data path, for the reason with this code. */
-    void useOnlySleeve(String skipped) {
+    public void useOnlySleeve(String skipped) {
         connections = List.of(overSleeve("no_datapath", "this node has no fast datapath", false));
         codes = ",'Problems':[],'DataPath':{'Type':'sleeve','Skipped':[{'Code':'%s','Text':'a reason'}]}"
                 .formatted(skipped)
                 .replace('\'', '"');
     }
 
-    List<Finding> findings() {
-        return Checks.evaluate(readings());
+    public List<Finding> findings() {
+        NodeReadings readings = readings();
+        return Checks.evaluate(readings.with(feature.of(readings), List.of(), List.of()));
     }
 
     /** The most severe finding. */
-    Finding first() {
+    public Finding first() {
         return findings().get(0);
     }
 
@@ -290,7 +292,7 @@ public final class SimulatedReadings {
         return node.first().what();
     }
 
-    static Service service(String active, String detail, int restarts, String lastWords) {
+    public static Service service(String active, String detail, int restarts, String lastWords) {
         return new Service(
                 active,
                 detail,

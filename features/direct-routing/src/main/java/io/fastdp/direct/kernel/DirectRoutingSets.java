@@ -1,5 +1,6 @@
 package io.fastdp.direct.kernel;
 
+import io.fastdp.diagnostics.trace.DirectRouteSource;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * A snapshot of the nftables sets with which the kernel decides, for one IP version, which packets it sends directly and
  * which direct packets it accepts (ADR 60). Immutable.
  */
-public final class DirectRoutingSets {
+public final class DirectRoutingSets implements DirectRouteSource.Sets {
     private final IpVersion version;
     /** The elements of each set, by its name. */
     private final Map<String, List<NftElement>> sets;
@@ -52,26 +53,22 @@ public final class DirectRoutingSets {
         }
     }
 
-    /** Whether the kernel decides before it masquerades a container's packet, and so sends that directly too. */
+    @Override
     public boolean sendsMasqueraded() {
         return sets.containsKey(SendRules.EXITS.name());
     }
 
-    /** Whether the agent has lately renewed the permission to send directly. */
+    @Override
     public boolean isLeased() {
         return keys(Rules.LEASE).anyMatch(FieldValue.be16(version.etherType())::equals);
     }
 
-    /** Whether a local container may send directly from this address. */
+    @Override
     public boolean isSender(InetAddress address) {
         return keys(SendRules.senders(version)).map(Rules::address).anyMatch(address::equals);
     }
 
-    /**
-     * The MAC address of the node to which packets for an address are sent directly; empty if they are not.
-     *
-     * @param container the destination MAC address of those packets, if it is known
-     */
+    @Override
     public Optional<MacAddress> nodeOf(InetAddress address, Optional<MacAddress> container) {
         return sets.getOrDefault(SendRules.receivers(version).name(), List.of()).stream()
                 .filter(each -> Rules.address(each.first()).equals(address))
@@ -80,7 +77,7 @@ public final class DirectRoutingSets {
                 .findFirst();
     }
 
-    /** Whether packets with this source are accepted from a peer's MAC address on a card. */
+    @Override
     public boolean accepts(LinkIndex card, MacAddress peer, InetAddress source) {
         return keys(ReceiveRules.ACCEPTED).anyMatch(ReceiveRules.key(card, peer)::equals)
                 && keys(ReceiveRules.sources(version))

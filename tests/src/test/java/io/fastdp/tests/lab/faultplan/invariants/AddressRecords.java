@@ -1,7 +1,7 @@
 package io.fastdp.tests.lab.faultplan.invariants;
 
 import com.google.common.collect.Sets;
-import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.direct.status.DirectRoutingReport;
 import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
 import io.fastdp.tests.lab.faultplan.cluster.Host;
 import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
@@ -45,7 +45,7 @@ record AddressRecords(FaultCluster cluster) implements Invariant {
         host.bridgeAddresses().forEach(address -> used.add(new Use(address, BRIDGE)));
         host.agent()
                 .report()
-                .directRouting()
+                .section(DirectRoutingReport.SECTION)
                 .flatMap(DirectRoutingReport::probeAddress)
                 .ifPresent(address -> used.add(new Use(address, PROBE)));
         return used;

@@ -1,7 +1,7 @@
 package io.fastdp.tests.lab.faultplan.invariants;
 
 import io.fastdp.diagnostics.report.AgentReport;
-import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.direct.status.DirectRoutingReport;
 import io.fastdp.tests.lab.faultplan.cluster.Family;
 import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
 import io.fastdp.tests.lab.faultplan.cluster.Feature;
@@ -40,7 +40,7 @@ record FastPaths(FaultCluster cluster) implements Invariant {
 
     private static void checkDirect(AgentReport report, Host peer, Violations found) {
         for (Family family : Family.values()) {
-            var path = report.directRouting()
+            var path = report.section(DirectRoutingReport.SECTION)
                     .flatMap(routing -> routing.path(peer.node().peerName(), family == Family.IPV6));
             found.expect(
                     path.filter(DirectRoutingReport.Path::direct).isPresent(),

@@ -1,0 +1,153 @@
+package io.fastdp.agent;
+
+import com.google.common.collect.Maps;
+import io.fastdp.agent.components.AgentCore;
+import io.fastdp.controller.addressing.ServiceRangeReconciler;
+import io.fastdp.controller.attach.AttachExecutor;
+import io.fastdp.controller.attach.AttachedContainers;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.datapath.BridgeState;
+import io.fastdp.controller.endpoints.EndpointGossip;
+import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.membership.PathRevoker;
+import io.fastdp.controller.state.KnownPeers;
+import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.feature.Node;
+import io.fastdp.feature.PacketCache;
+import io.fastdp.firewall.ExternalPolicyMode;
+import io.fastdp.firewall.HostRulesReconciler;
+import io.fastdp.ipam.service.AllocatorService;
+import io.fastdp.mesh.Mesh;
+import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.sleeve.forwarder.SleeveForwarder;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Shows the features their parts of the agent. */
+record AgentNode(AgentCore core, LaunchConfig config, PacketCache cache) implements Node, Node.Network, Node.Host {
+    @Override
+    public Node.Network network() {
+        return this;
+    }
+
+    @Override
+    public Node.Host host() {
+        return this;
+    }
+
+    @Override
+    public KernelProgrammer programmer() {
+        return core.programmer();
+    }
+
+    @Override
+    public Optional<AllocatorService> allocator() {
+        return core.forwarding().allocator();
+    }
+
+    @Override
+    public ServiceRangeReconciler services() {
+        return core.devices().services();
+    }
+
+    @Override
+    public Mesh mesh() {
+        return core.mesh();
+    }
+
+    @Override
+    public ForwardingState state() {
+        return core.forwarding().loop().state();
+    }
+
+    @Override
+    public PeerRpc rpc() {
+        return core.host().rpc();
+    }
+
+    @Override
+    public KnownPeers known() {
+        return core.forwarding().known();
+    }
+
+    @Override
+    public EndpointGossip gossip() {
+        return core.forwarding().gossip();
+    }
+
+    @Override
+    public PathRevoker revoker() {
+        return core.forwarding().revoker();
+    }
+
+    @Override
+    public Optional<SleeveForwarder> sleeve() {
+        return core.forwarding().sleeve();
+    }
+
+    @Override
+    public Optional<String> whyNoVxlan() {
+        return core.devices().dataPath().whyNoVxlan();
+    }
+
+    @Override
+    public boolean hasIpsec() {
+        return core.forwarding().hasIpsec();
+    }
+
+    @Override
+    public BridgeState bridge() {
+        return core.devices().bridge();
+    }
+
+    @Override
+    public RouteNetlink route() {
+        return core.devices().setup().route();
+    }
+
+    @Override
+    public AttachedContainers attached() {
+        return core.attached();
+    }
+
+    @Override
+    public List<Attachment> scan() throws IOException {
+        return core.host().bridge().attacher().list();
+    }
+
+    @Override
+    public AttachExecutor executor() {
+        return core.host().executor();
+    }
+
+    @Override
+    public int containerMtu() {
+        return core.devices().setup().mtu().current().mtu();
+    }
+
+    @Override
+    public boolean hasPolicyController() {
+        return core.host()
+                .firewall()
+                .map(HostRulesReconciler::hasPolicyController)
+                .orElse(config.datapath().hooks() == ExternalPolicyMode.ON);
+    }
+
+    @Override
+    public Optional<String> nameOf(Inet4Address address) {
+        return core.host().names().flatMap(names -> names.table().nameOf(address));
+    }
+
+    @Override
+    public void reserveNames(Map<Inet4Address, String> names) {
+        core.host()
+                .names()
+                .ifPresent(dns -> dns.table()
+                        .setReserved(Map.copyOf(Maps.transformValues(names, name -> name + "." + dns.domain()))));
+    }
+}

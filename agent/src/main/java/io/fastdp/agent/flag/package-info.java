@@ -1,5 +1,0 @@
-/** The launch flags, which the command line and the features share. */
-@NullMarked
-package io.fastdp.agent.flag;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Measures how much of a node's traffic is multicast that snooping could keep away from nodes without subscribers. */
-@NullMarked
-package io.fastdp.diagnostics.flooding;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,45 @@
+package io.fastdp.feature;
+
+import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.diagnostics.trace.Tracer;
+import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.CommandHelp;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.OptionalInt;
+
+/** The commands of a feature, and the forms that it adds to {@code status} and {@code trace}. */
+public interface FeatureCommands {
+    FeatureCommands NONE = (command, arguments, context) -> OptionalInt.empty();
+
+    /** What a command may use. A method fails if the agent's address is invalid. */
+    interface Context {
+        Console console();
+
+        InputStream standardInput();
+
+        AgentClient agent() throws IOException;
+
+        Tracer.Agent traceAgent() throws IOException;
+
+        /** Resolves the names of this node's containers. */
+        ContainerDirectory containersOfNode() throws IOException;
+
+        /** Like {@link #containersOfNode}, but asks the other nodes as a last resort. */
+        ContainerDirectory containersOfNetwork() throws IOException;
+    }
+
+    /** A command of the feature's own, which the help lists after a built-in one. */
+    record Listed(Command after, CommandHelp help) {}
+
+    default List<Listed> help() {
+        return List.of();
+    }
+
+    /** Runs a call and returns its exit status. Returns empty, and prints nothing, if the call is not this feature's. */
+    OptionalInt run(String command, List<String> arguments, Context context) throws UsageException, IOException;
+}

@@ -1,0 +1,69 @@
+package io.fastdp.feature;
+
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.Sections;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * How the status pages, the report and the metrics show a feature. All methods are pure.
+ *
+ * @param <S> the feature's immutable snapshot
+ */
+public interface FeatureStatus<S> {
+    /**
+     * What a feature says about one connection.
+     *
+     * @param text what {@code fastdp status connections} adds to the connection's line, with a leading space
+     * @param fields what the web page's row of that node gets
+     */
+    record ConnectionNote(String text, Map<String, Object> fields) {
+        public static final ConnectionNote NONE = new ConnectionNote("", Map.of());
+    }
+
+    /** The text of the feature's line in {@code fastdp status}. */
+    String summary(S snapshot, RouterReport router);
+
+    default List<MetricSnapshot> metrics(S snapshot) {
+        return List.of();
+    }
+
+    /** The feature's section of {@code /report}. */
+    default Sections report(S snapshot, RouterReport router) {
+        return Sections.NONE;
+    }
+
+    /** The members that the feature adds to the web page's data. */
+    default Map<String, Object> webPage(S snapshot, RouterReport router) {
+        return Map.of();
+    }
+
+    /**
+     * Counters of octets whose rates the web page plots, by the name of their column. The values of {@code received}
+     * and {@code sent} are added to the tunnels' traffic.
+     */
+    default Map<String, Long> plottedOctets(S snapshot) {
+        return Map.of();
+    }
+
+    /** @param isIpv6Only whether the containers have no IPv4 addresses */
+    default Function<ConnectionReport, ConnectionNote> connectionNotes(S snapshot, boolean isIpv6Only) {
+        return connection -> ConnectionNote.NONE;
+    }
+
+    /** The members that the feature adds to {@code GET /ip}. */
+    default Map<String, Object> addressListing(S snapshot) {
+        return Map.of();
+    }
+
+    /** Answers a request for one of the feature's status pages. */
+    default ApiResponse statusPage(S snapshot, RouterReport router, List<Attachment> containers, ApiRequest request) {
+        return ApiResponse.notFound();
+    }
+}

@@ -1,0 +1,89 @@
+package io.fastdp.feature;
+
+import io.fastdp.controller.addressing.ServiceRangeReconciler;
+import io.fastdp.controller.attach.AttachExecutor;
+import io.fastdp.controller.attach.AttachedContainers;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.datapath.BridgeState;
+import io.fastdp.controller.endpoints.EndpointGossip;
+import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.membership.PathRevoker;
+import io.fastdp.controller.state.KnownPeers;
+import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.ipam.service.AllocatorService;
+import io.fastdp.mesh.Mesh;
+import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.sleeve.forwarder.SleeveForwarder;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The parts of an agent that its features may use. They forward frames, but serve no attachment requests yet. */
+public interface Node {
+    /** This node's place in the mesh. */
+    interface Network {
+        Mesh mesh();
+
+        /** Returns the latest forwarding state, on any thread. */
+        ForwardingState state();
+
+        PeerRpc rpc();
+
+        KnownPeers known();
+
+        EndpointGossip gossip();
+
+        PathRevoker revoker();
+
+        Optional<SleeveForwarder> sleeve();
+
+        /** Returns empty if the kernel forwards with VXLAN. */
+        Optional<String> whyNoVxlan();
+
+        boolean hasIpsec();
+    }
+
+    /** This node's bridge, and the containers on it. */
+    interface Host {
+        BridgeState bridge();
+
+        /** Once the agent has started, only the tasks of the {@link Node#programmer()} may use this socket. */
+        RouteNetlink route();
+
+        AttachedContainers attached();
+
+        /** Reads the attached containers from the kernel, with the socket of {@link #route()}. */
+        List<Attachment> scan() throws IOException;
+
+        AttachExecutor executor();
+
+        int containerMtu();
+
+        /** Whether a separate controller, such as weave-npc, enforces the network policies. */
+        boolean hasPolicyController();
+
+        /** Returns the DNS name of a container's address, if the agent serves names. */
+        Optional<String> nameOf(Inet4Address address);
+
+        /** Gives addresses names below the agent's domain, in place of those of the previous call. */
+        void reserveNames(Map<Inet4Address, String> names);
+    }
+
+    Network network();
+
+    Host host();
+
+    /** Runs tasks on the thread that programs the kernel. */
+    KernelProgrammer programmer();
+
+    /** Returns empty if address allocation is off. */
+    Optional<AllocatorService> allocator();
+
+    /** Kubernetes' Service ranges, from which no address may be allocated. */
+    ServiceRangeReconciler services();
+
+    PacketCache cache();
+}

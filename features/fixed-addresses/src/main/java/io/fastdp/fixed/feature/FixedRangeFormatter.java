@@ -1,0 +1,61 @@
+package io.fastdp.fixed.feature;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import io.fastdp.base.json.JsonObject;
+import io.fastdp.diagnostics.report.FixedRangeReport;
+import io.fastdp.fixed.FixedStatus;
+import io.fastdp.fixed.reserved.ReservedAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Describes the fixed range for the report, the status and the list of addresses. Pure. */
+final class FixedRangeFormatter {
+    private FixedRangeFormatter() {}
+
+    static FixedRangeReport report(FixedStatus fixed) {
+        return new FixedRangeReport(
+                fixed.range().toString(),
+                fixed.holders().stream()
+                        .map(each -> new FixedRangeReport.Holder(
+                                each.use().address().getHostAddress(),
+                                each.use().holder(),
+                                each.node(),
+                                each.use().isFixed(),
+                                each.isReachable()))
+                        .toList());
+    }
+
+    static String summary(FixedStatus fixed) {
+        int pods = report(fixed).pods().size();
+        long guests =
+                fixed.reserved().stream().filter(each -> !each.isGateway()).count();
+        return fixed.range() + "; " + pods + (pods == 1 ? " pod has a fixed address" : " pods have fixed addresses")
+                + (guests == 0 ? "" : "; " + guests + " reserved")
+                + fixed.reserved().stream()
+                        .filter(ReservedAddress::isGateway)
+                        .map(each -> "; gateway " + each.address().getHostAddress())
+                        .collect(Collectors.joining());
+    }
+
+    /** The members {@code fixed} and {@code reserved} of {@code GET /ip}. Empty ones are left out. */
+    static Map<String, Object> listing(FixedStatus fixed) {
+        List<JsonObject> reserved = fixed.reserved().stream()
+                .map(each -> new JsonObject()
+                        .with("addr", each.address().getHostAddress())
+                        .with("name", each.name()))
+                .toList();
+        return ImmutableMap.copyOf(Maps.filterValues(
+                ImmutableMap.of("fixed", pods(fixed), "reserved", reserved), list -> !list.isEmpty()));
+    }
+
+    private static List<JsonObject> pods(FixedStatus fixed) {
+        return report(fixed).pods().stream()
+                .map(each -> new JsonObject()
+                        .with("addr", each.address())
+                        .with("pod", each.name())
+                        .with("node", each.node()))
+                .toList();
+    }
+}

@@ -1,0 +1,62 @@
+package io.fastdp.fixed.feature;
+
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.DeferredWriter;
+import io.fastdp.base.file.StateFile;
+import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.feature.FeatureContext;
+import io.fastdp.feature.Node;
+import io.fastdp.fixed.reserved.ReservationTable;
+import io.fastdp.fixed.reserved.ReservedAddress;
+import io.fastdp.fixed.reserved.SharedGateway;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.mesh.gossip.GossipChannel;
+import io.fastdp.netlink.MacAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Connects the reservations of the fixed range to the mesh, the disk, the DNS server and the kernel.
+ *
+ * @param gateway empty if this node cannot be a gateway
+ */
+record ReservationAssembly(ReservationTable table, GossipChannel channel, Optional<SharedGateway> gateway) {
+    static final String GATEWAY = "the shared gateway";
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
+
+    /** Call this before the agent programs the kernel. */
+    static ReservationAssembly open(Cidr range, FeatureContext context, Node node) {
+        LaunchConfig config = context.config();
+        var table = new ReservationTable(range, InstantSource.system());
+        var file = new StateFile(AgentFile.RESERVATIONS.path(config.identity().dbPrefix()));
+        table.follow(() -> node.host()
+                .reserveNames(table.all().stream()
+                        .filter(each -> !each.isGateway())
+                        .collect(Collectors.toMap(ReservedAddress::address, ReservedAddress::name))));
+        file.read(table::merge);
+        DeferredWriter writer = context.parts()
+                .add(new DeferredWriter(
+                        file,
+                        "fastdp-reserved",
+                        context.problems(),
+                        "reserved addresses would be lost if all nodes restarted",
+                        table::encode));
+        table.follow(() -> writer.saveWithin(Duration.ZERO));
+        context.problems().watch(table.overflow());
+        var host = new SharedGateway.Host(
+                config.datapath().bridge(),
+                MacAddress.of(context.self().value()),
+                config.ipam().ipv6(),
+                node.programmer()::answerFor);
+        Optional<SharedGateway> gateway = Optional.empty();
+        if (config.role() == NetworkRole.PRIMARY
+                && node.host().bridge().routerPort().isPresent()) {
+            gateway = Optional.of(context.parts().add(new SharedGateway(context.kernel(), host, table)));
+        }
+        gateway.ifPresent(it -> node.programmer().every(AUDIT_INTERVAL, GATEWAY, it::reconcile));
+        return new ReservationAssembly(table, node.network().mesh().channel(ReservationTable.CHANNEL, table), gateway);
+    }
+}

@@ -1,0 +1,89 @@
+package io.fastdp.flows.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fastdp.base.http.HttpReply;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.feature.cli.Arguments;
+import io.fastdp.feature.cli.CommandOption;
+import io.fastdp.feature.cli.Console;
+import io.fastdp.feature.cli.Option;
+import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
+import io.fastdp.feature.client.PeerRpcClient;
+import io.fastdp.feature.client.ResponseTimeout;
+import io.fastdp.flows.FlowHistoryReport;
+import io.fastdp.flows.report.NodeExport;
+import io.fastdp.netlink.IoReason;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Gets the flow history for a command, from the nodes or from an export, as its options say. Blocks. */
+public record HistorySource(AgentClient agent, Arguments options, InputStream standardInput, Console console) {
+    static final CommandOption LOCAL = new CommandOption.Declared("--local", "Ask only this node.");
+
+    /** Returns the rows that involve any of the namespaces, or all rows. An export may have more. */
+    public List<NodeExport> read(List<String> namespaces) throws IOException {
+        Optional<String> file = options.option(Option.HISTORY);
+        if (file.isEmpty()) {
+            return NodeExport.fetch(
+                    new PeerRpcClient(agent),
+                    options.has(LOCAL) ? List.of(report().router().name().toString()) : RpcClient.ALL,
+                    namespaces,
+                    line -> console.err().println("fastdp: " + line));
+        }
+        try {
+            if (file.get().equals("-")) {
+                return NodeExport.read(standardInput);
+            }
+            try (InputStream in = new BufferedInputStream(Files.newInputStream(Path.of(file.get())))) {
+                return NodeExport.read(in);
+            }
+        } catch (IOException e) {
+            throw new IOException("cannot read " + Option.HISTORY + " " + file.get() + ": " + IoReason.of(e), e);
+        }
+    }
+
+    /** Like {@link #read}, but returns nothing if this node records no flows, or if the caller may not read them. */
+    public List<NodeExport> readIfAvailable(List<String> namespaces) {
+        try {
+            boolean isOn = report().section(FlowHistoryReport.SECTION).isPresent();
+            List<NodeExport> nodes = isOn ? read(namespaces) : List.of();
+            if (isOn && nodes.stream().allMatch(each -> each.data().isEmpty())) {
+                throw new IOException("no node has answered");
+            }
+            return nodes;
+        } catch (IOException | JsonFieldException e) {
+            // The caller reports a missing agent.
+            if (agent.isReachable()) {
+                console.err().println("fastdp: the flow history was not used: " + e.getMessage());
+            }
+            return List.of();
+        }
+    }
+
+    public Instant since() throws UsageException {
+        return ResponseTimeout.parseDuration(Option.FLOWS_SINCE, options.option(Option.FLOWS_SINCE))
+                .map(Instant.now()::minus)
+                .orElse(Instant.EPOCH);
+    }
+
+    private AgentReport report() throws IOException {
+        HttpReply reply = agent.get(ReportReader.PATH);
+        if (!reply.isSuccess()) {
+            throw new IOException(
+                    "the agent's report is unavailable: " + reply.body().strip());
+        }
+        return JsonField.parse(reply.body().getBytes(UTF_8)).asLenient(AgentReport.class);
+    }
+}

@@ -1,0 +1,93 @@
+package io.fastdp.multicast.status;
+
+import io.fastdp.base.json.JsonObject;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.multicast.MulticastStatus;
+import io.fastdp.multicast.group.CopyCounts;
+import io.fastdp.multicast.status.GroupListing.FloodedNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Summarizes multicast snooping for the overview, the report and the web page. Probes and scrapes ask for these often,
+ * so nothing here visits the groups of other nodes. Pure.
+ */
+public final class MulticastFormatter {
+    /** The nodes that the web page names for each reason. */
+    private static final int NAMED = 3;
+
+    private MulticastFormatter() {}
+
+    /** The value of the line {@code Multicast} of {@code fastdp status}. */
+    public static String summary(MulticastStatus status) {
+        int groups = groups(status);
+        int peers = status.peers().size();
+        long filtered = status.peers().values().stream()
+                .filter(peer -> peer.flood().isEmpty())
+                .count();
+        return "snooping, " + groups + (groups == 1 ? " group" : " groups") + " joined here, "
+                + status.kernelError()
+                        .map(error -> "not filtered by the kernel (" + error + ")")
+                        .orElse("filtered to " + filtered + " of " + peers + (peers == 1 ? " peer" : " peers"));
+    }
+
+    static int groups(MulticastStatus status) {
+        return status.local().members().keySet().size();
+    }
+
+    /** The interfaces on this node that have joined at least one group. */
+    static int subscribers(MulticastStatus status) {
+        return Set.copyOf(status.local().members().values()).size();
+    }
+
+    /** The section {@code Multicast} of the report. */
+    public static MulticastReport report(MulticastStatus status, RouterReport router) {
+        CopyCounts copies = status.copies();
+        return new MulticastReport(
+                status.kernelError(),
+                status.local().flood(),
+                new MulticastReport.Counts(
+                        groups(status),
+                        subscribers(status),
+                        copies.sentPackets(),
+                        copies.sentBytes(),
+                        copies.suppressedPackets(),
+                        copies.suppressedBytes(),
+                        status.peers().size()),
+                new GroupListingBuilder(status, router).floodedPeers());
+    }
+
+    /** The data of the web page's section on multicast. */
+    public static JsonObject webPage(MulticastStatus status, RouterReport router) {
+        Map<String, List<FloodedNode>> byReason = new GroupListingBuilder(status, router)
+                .flooded().stream()
+                        .collect(Collectors.groupingBy(FloodedNode::reason, LinkedHashMap::new, Collectors.toList()));
+        JsonObject fields = new JsonObject()
+                .with("groups", groups(status))
+                .with("subscribers", subscribers(status))
+                .with("sent", status.copies().sentBytes())
+                .with("suppressed", status.copies().suppressedBytes())
+                .with(
+                        "flooded",
+                        byReason.entrySet().stream()
+                                .map(reason -> flooded(reason.getKey(), reason.getValue()))
+                                .toList());
+        status.kernelError().ifPresent(error -> fields.with("error", error));
+        return fields;
+    }
+
+    private static JsonObject flooded(String reason, List<FloodedNode> nodes) {
+        return new JsonObject()
+                .with("reason", FloodReasonText.ofCode(reason))
+                .with("count", nodes.size())
+                .with(
+                        "names",
+                        nodes.stream()
+                                .limit(NAMED)
+                                .map(node -> node.nickName().isEmpty() ? node.name() : node.nickName())
+                                .toList());
+    }
+}
