@@ -13,7 +13,7 @@ public final class Columns {
         return align(rows, gap, Integer.MAX_VALUE);
     }
 
-    /** @param maxWidth a longer cell does not widen its column, and shifts only the rest of its own line */
+    /** Like {@link #align(List, int)}, but a cell longer than {@code maxWidth} shifts only the rest of its own line. */
     public static List<String> align(List<List<String>> rows, int gap, int maxWidth) {
         int[] widths = new int[rows.isEmpty() ? 0 : rows.get(0).size()];
         for (List<String> row : rows) {
