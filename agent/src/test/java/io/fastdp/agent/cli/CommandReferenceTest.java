@@ -70,7 +70,7 @@ class CommandReferenceTest {
             | `pathsToSubscribers` | how many paths from a sender to a subscriber were tested |
             | `pathsToOthers`, `pathsSpared` | how many paths to a node without a subscriber were tested, and how many of them carried no copy |
             | `notAllowed` | the nodes that did not send, because they run with `--allow-mcast=false` |
-            | `notTested` | the nodes whose release lacks this test |
+            | `notTested` | an empty list |
             """;
 
     @Test

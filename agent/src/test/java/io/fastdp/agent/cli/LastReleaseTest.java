@@ -35,8 +35,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks backward compatibility with the HTTP API, commands and stored files of the released versions. The file {@code
- * answers.txt} of a release has each call with that release's answer, and the files beside it are those that it wrote.
+ * Checks that the HTTP API and the commands answer as in 0.7.0 and later releases, and that the stored files of all
+ * releases open. The file {@code answers.txt} of a release has each call with that release's answer, and the files beside
+ * it are those that it wrote.
  *
  * <p>To record a new release, add it to {@link Release}, copy the newest {@code answers.txt} into its folder, add the
  * new calls, and run {@link #callsAreAnsweredAsBefore} in a build of that release with {@code
@@ -72,7 +73,7 @@ class LastReleaseTest {
     private Path folder;
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(from = "VERSION_0_7_0")
     @Tag("slow")
     void callsAreAnsweredAsBefore(Release release) throws IOException {
         SoftAssertions all = new SoftAssertions();
@@ -87,11 +88,8 @@ class LastReleaseTest {
                 RecordedAnswer now = answerLike(before, agents);
                 answers.append(now);
                 all.assertThat(now.outcome()).as(before.call()).isEqualTo(before.outcome());
-                RecordedAnswer compared = wasListOfCommands(before, recorded)
-                        ? RecordedAnswer.of("fastdp help", agents.answer("fastdp help"))
-                        : now;
-                all.assertThat(before.missingIn(compared))
-                        .as("missing in %s%s", compared, compared.text())
+                all.assertThat(before.missingIn(now))
+                        .as("missing in %s%s", now, now.text())
                         .isEmpty();
             }
         }
@@ -103,17 +101,6 @@ class LastReleaseTest {
         for (String file : release.files) {
             Files.copy(folder.resolve("node1-" + file), release.folder.resolve(file), REPLACE_EXISTING);
         }
-    }
-
-    /**
-     * Whether the release had no help for this command, and printed the list of all commands instead. The command has its
-     * own help now, so the recorded words are looked for in that list.
-     */
-    private static boolean wasListOfCommands(RecordedAnswer answer, List<RecordedAnswer> recorded) {
-        return answer.call().matches("fastdp \\S+ --help")
-                && recorded.stream()
-                        .anyMatch(each -> each.call().equals("fastdp help")
-                                && each.parts().equals(answer.parts()));
     }
 
     /** Pages show a snapshot that is published a moment after a change was answered, so calls that only read are repeated. */

@@ -81,10 +81,9 @@ record RecordedAnswer(String call, String outcome, Set<String> parts, String tex
                 .filter(word -> calls || word.startsWith("--"));
     }
 
-    /** What this has and a later answer to the same call lacks. The recorded releases were all snapshot versions. */
+    /** What this has and a later answer to the same call lacks. */
     List<String> missingIn(RecordedAnswer later) {
         return parts.stream()
-                .map(part -> part.replace("#.#.#-SNAPSHOT", "#.#.#"))
                 .map(part -> CHANGED.getOrDefault(part, part))
                 .filter(part -> part.startsWith("|")
                         ? !later.parts.contains(part)

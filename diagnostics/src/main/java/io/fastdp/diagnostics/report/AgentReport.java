@@ -33,10 +33,9 @@ import java.util.TreeMap;
  * @param formerIpv6 networks of other prefixes that containers still use
  * @param features the sections of the optional features that are on
  * @param restrictedApi present with {@code --restrict-api}
- * @param host the names of the agent's devices and files; empty for Weave Net and the first fastdp release, which do
- *     not report them
- * @param problems absent if the agent predates machine-readable codes; {@link StatusSource#problems} covers both cases
- * @param dataPath empty until the agent has chosen its data path, and if it predates codes
+ * @param host the names of the agent's devices and files; empty for Weave Net
+ * @param problems absent for Weave Net
+ * @param dataPath empty until the agent has chosen its data path, and for Weave Net
  */
 public record AgentReport(
         @JsonLenient boolean ready,
@@ -147,9 +146,7 @@ public record AgentReport(
 
     /** Present, with the reasons that this version knows, if the node has no kernel data path and uses only sleeve. */
     public Optional<List<SkipReason.Code>> sleeveOnly() {
-        return problems.isEmpty()
-                ? LegacyText.sleeveOnly(router.connections())
-                : dataPath.filter(path -> path.type() == DataPathReport.Type.SLEEVE)
-                        .map(path -> Lists.transform(path.skipped(), SkipReason::code));
+        return dataPath.filter(path -> path.type() == DataPathReport.Type.SLEEVE)
+                .map(path -> Lists.transform(path.skipped(), SkipReason::code));
     }
 }

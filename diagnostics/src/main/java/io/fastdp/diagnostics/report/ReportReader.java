@@ -87,10 +87,10 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
         ConnectionReport plain = connection.as(ConnectionReport.class);
         if (plain.isBroken()) {
             return connection
-                    .with("Failure", LegacyText.failure(plain.info()).name())
+                    .with("Failure", WeaveNetText.failure(plain.info()).name())
                     .value();
         }
-        return LegacyText.peer(plain.info())
+        return WeaveNetText.peer(plain.info())
                 .map(peer -> connection.with("Name", peer.name()).with("NickName", peer.nickName()))
                 .orElse(connection)
                 .value();
@@ -111,7 +111,7 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
         // Weave Net answers 404 unless the request has an Accept header.
         JsonField root = body.startsWith("{") ? JsonField.parse(body.getBytes(UTF_8)) : JsonField.root(Map.of());
         if (!root.has("Problems")) {
-            return LegacyText.ipamStatus(agent.get("/status"));
+            return WeaveNetText.ipamStatus(agent.get("/status"));
         }
         try {
             return root.get("IPAMStatus").optional(status -> status.as(IpamReport.Status.class));

@@ -7,7 +7,7 @@ import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.diagnostics.events.EventFile;
-import io.fastdp.diagnostics.report.LegacyText;
+import io.fastdp.diagnostics.report.WeaveNetText;
 import io.fastdp.feature.flag.FlagException;
 import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.ipam.address.Cidr;
@@ -90,7 +90,7 @@ final class LostSettingsCheck {
         try {
             Instant written = Files.getLastModifiedTime(record.path()).toInstant();
             events.read(-1, event -> {
-                if (event.time().isAfter(written) && LegacyText.isStartWithoutPassword(event.text())) {
+                if (event.time().isAfter(written) && WeaveNetText.isStartWithoutPassword(event.text())) {
                     isFound.set(true);
                 }
             });

@@ -138,14 +138,6 @@ public final class MulticastCheck {
         return List.copyOf(faults);
     }
 
-    /** The names of the nodes whose agents are of a release without this test. */
-    public List<String> tooOld() {
-        return nodes.stream()
-                .filter(node -> settings(node).isEmpty())
-                .map(Node::name)
-                .toList();
-    }
-
     private List<String> notAllowed() {
         return nodes.stream()
                 .filter(node -> settings(node).isPresent() && !maySend(node))
@@ -171,13 +163,10 @@ public final class MulticastCheck {
         if (!notAllowed().isEmpty()) {
             lines.add("Multicast: not sent from " + MulticastRound.names(notAllowed()) + " (--allow-mcast=false)");
         }
-        if (!tooOld().isEmpty()) {
-            lines.add("Multicast: not tested on " + MulticastRound.names(tooOld()) + " (an earlier release of fastdp)");
-        }
         return lines;
     }
 
-    /** The summary for programs. */
+    /** The summary for programs. {@code notTested} is always empty, and remains for the scripts that read it. */
     public record Summary(
             List<String> groups,
             long pathsToSubscribers,
@@ -188,7 +177,7 @@ public final class MulticastCheck {
             implements JsonRecord {}
 
     public Summary summary() {
-        return new Summary(List.copyOf(groups), toSubscribers, toOthers, spared, notAllowed(), tooOld());
+        return new Summary(List.copyOf(groups), toSubscribers, toOthers, spared, notAllowed(), List.of());
     }
 
     private static Optional<MulticastRpc.Multicast> settings(Node node) {

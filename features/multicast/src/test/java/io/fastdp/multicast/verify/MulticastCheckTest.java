@@ -112,19 +112,6 @@ class MulticastCheckTest {
     }
 
     @Test
-    void earlierReleaseIsNotAskedAndReportedAsNotTested() throws IOException {
-        add("a", true, false).add("b", true, false);
-        nodes.add(new Node(
-                "old", "old", RpcFormats.transmit(VerifyRpc.BEGIN, Map.of("address", "10.32.0.9", "exposed", false))));
-
-        MulticastCheck check = run();
-
-        assertThat(asked).containsExactlyInAnyOrder("a", "b");
-        assertThat(check.faults()).isEmpty();
-        assertThat(check.lines()).contains("Multicast: not tested on old (an earlier release of fastdp)");
-    }
-
-    @Test
     void nodeThatForbidsMulticastOnlyReceives() throws IOException {
         add("a", true, false).add("b", false, false);
 

@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.report;
 
-import io.fastdp.controller.device.SkipReason;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +9,7 @@ import java.util.regex.Pattern;
  * Translates the messages of Weave Net's router into the codes that fastdp's agents report. The strings in this class
  * are what the router prints, so never reword them. Pure.
  */
-public final class LegacyText {
+public final class WeaveNetText {
     private static final String PEER_NAME = "((?:[0-9a-f]{2}:){5}[0-9a-f]{2})";
     private static final Pattern PEER = Pattern.compile(PEER_NAME + "\\((.*)\\)$");
     private static final Pattern IPAM_STATUS = Pattern.compile("Service: ipam\\s+Status: (.*)");
@@ -30,12 +29,7 @@ public final class LegacyText {
             rule("connection refused", ConnectionFailure.DIAL_REFUSED),
             rule("^dial tcp", ConnectionFailure.DIAL_ERROR));
 
-    private static final List<Rule<SkipReason.Code>> SKIPPED = List.of(
-            rule("--no-fastdp", SkipReason.Code.NO_FASTDP_FLAG),
-            rule("no openvswitch", SkipReason.Code.OPENVSWITCH_MISSING),
-            rule("has no VXLAN", SkipReason.Code.OPENVSWITCH_LACKS_VXLAN));
-
-    private LegacyText() {}
+    private WeaveNetText() {}
 
     private record Rule<T>(Pattern pattern, T code) {}
 
@@ -72,16 +66,7 @@ public final class LegacyText {
                 .findFirst();
     }
 
-    /** These releases say only in each connection's fallback reason that the node has no kernel data path. */
-    static Optional<List<SkipReason.Code>> sleeveOnly(List<ConnectionReport> connections) {
-        return connections.stream()
-                .flatMap(connection -> connection.fallbackText().stream())
-                .filter(text -> text.startsWith("this node has no "))
-                .findFirst()
-                .map(text -> translate(SKIPPED, text).stream().toList());
-    }
-
-    /** Whether a log line is the one with which an agent without a password starts. */
+    /** Whether a log line is the one with which a router without a password starts. Agents log the same line. */
     public static boolean isStartWithoutPassword(String line) {
         return line.equals("Communication between peers is unencrypted.");
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The messages here are those of Weave Net. They are never reworded. */
-class LegacyTextTest {
+class WeaveNetTextTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             cannot connect to ourself, retry: never | SELF
@@ -28,12 +28,12 @@ class LegacyTextTest {
             no overlays in common | OTHER
             """)
     void connectionFailures(String info, ConnectionFailure expected) {
-        assertThat(LegacyText.failure(info)).isEqualTo(expected);
+        assertThat(WeaveNetText.failure(info)).isEqualTo(expected);
     }
 
     @Test
     void peerIsTakenFromTheInfoOfALiveConnection() {
-        assertThat(LegacyText.peer("encrypted   sleeve 7e:ae:cd:d5:23:8d(node c)"))
+        assertThat(WeaveNetText.peer("encrypted   sleeve 7e:ae:cd:d5:23:8d(node c)"))
                 .contains(new ConnectionReport.Peer("7e:ae:cd:d5:23:8d", "node c"));
     }
 
@@ -41,8 +41,8 @@ class LegacyTextTest {
     void allocatorStatusIsNotConfusedWithThatOfAnotherService() {
         String policies = "Service: network-policy\n Status: in force\n";
 
-        assertThat(LegacyText.ipamStatus(policies)).isEmpty();
-        assertThat(LegacyText.ipamStatus("Service: ipam\n Status: ready\n\n" + policies))
+        assertThat(WeaveNetText.ipamStatus(policies)).isEmpty();
+        assertThat(WeaveNetText.ipamStatus("Service: ipam\n Status: ready\n\n" + policies))
                 .contains(new IpamReport.Status(true, "ready", Optional.empty()));
     }
 }
