@@ -78,6 +78,11 @@ public enum LossCause {
     IPSEC_KEY(
             "PLACE lacks the right IPsec key for packets (DETAIL)",
             "if this lasts, check that the agents run, and that no other program changes 'ip xfrm state'"),
+    /** The policies against cleartext drop packets in this way too, as do those of a peer on sleeve or WireGuard. */
+    IPSEC_UNSENT(
+            "IPsec on PLACE drops outgoing packets that it has no key to encrypt (DETAIL)",
+            "that is intended if a program or a container sends to the VXLAN port; if containers lose packets, check"
+                    + " that the agents run, and that no other program changes 'ip xfrm state' or translates VXLAN"),
     IPSEC_POLICY(
             "an IPsec policy of PLACE refuses packets (DETAIL)",
             "look for another program's entry in 'ip xfrm policy', or for a host that sends VXLAN without being a peer"),

@@ -31,7 +31,7 @@ public final class LossFindings {
             // KernelCheck reports these with a repair.
             case CONNTRACK_FULL, NEIGHBOUR_TABLE_FULL -> Optional.empty();
             // These may be intended: a bandwidth limit, for example, slows TCP down by dropping its packets.
-            case QDISC, TC_FILTER, CLOSED_UDP_PORT, NO_ROUTE -> Optional.of(Severity.NOTE);
+            case QDISC, TC_FILTER, CLOSED_UDP_PORT, NO_ROUTE, IPSEC_UNSENT -> Optional.of(Severity.NOTE);
             default -> Optional.of(Severity.WARNING);
         };
     }

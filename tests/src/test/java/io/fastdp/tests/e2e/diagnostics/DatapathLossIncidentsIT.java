@@ -79,6 +79,14 @@ class DatapathLossIncidentsIT extends IncidentFixture {
     }
 
     @Test
+    void keyForSendingIsMissing() throws IOException {
+        assertOnlyCause(
+                dropsWithoutAgent(
+                        stage.first, scene.client, () -> scene.shell("node01 ip xfrm state deleteall src 172.17.0.11")),
+                "has no key to encrypt .*XfrmOutNoStates");
+    }
+
+    @Test
     void anotherIpsecPolicyRefuses() throws IOException {
         String policy = " src 172.17.0.11 dst 172.17.0.12 proto udp dir in";
         scene.fault(

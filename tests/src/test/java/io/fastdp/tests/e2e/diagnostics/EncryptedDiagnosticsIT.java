@@ -3,10 +3,12 @@ package io.fastdp.tests.e2e.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
+import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.RunsIn;
 import java.util.List;
@@ -22,6 +24,7 @@ class EncryptedDiagnosticsIT {
             pair.left().awaitPing(pair.right(), pair.cluster()::logs);
 
             DoctorRuns.expectNoFault(1, List.of(node));
+            assertDatagramsForTheVxlanPortAreNoFault(node);
             assertThat(node.fastdp("trace", "left", pair.right().address())
                             .orFail()
                             .output())
@@ -44,5 +47,18 @@ class EncryptedDiagnosticsIT {
                     .contains("drops the tunnel's packets: table inet fault", "esp drop")
                     .doesNotContain("the side of");
         }
+    }
+
+    /** IPsec counts them as packets without a key. */
+    private static void assertDatagramsForTheVxlanPortAreNoFault(Node node) {
+        String send =
+                "while sleep 0.02; do echo >/dev/udp/" + node.lab().node(3).address() + "/6784; done";
+        RunningCommand sender = node.start("sender", "setpriv", "--reuid=65534", "bash", "-c", send);
+
+        CommandResult doctor = node.fastdp("doctor", "--host-root=" + node.lab().directory("host"));
+        sender.close();
+
+        assertThat(doctor.output()).contains("note: IPsec on this host drops outgoing packets");
+        assertThat(DoctorRuns.faults(doctor)).noneMatch(fault -> fault.contains("IPsec"));
     }
 }

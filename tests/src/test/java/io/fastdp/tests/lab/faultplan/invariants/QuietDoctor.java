@@ -15,13 +15,12 @@ record QuietDoctor(FaultCluster cluster) implements Invariant {
     @Override
     public void check(Violations found) {
         Host host = cluster.hosts().stream().filter(Host::isCurrent).findFirst().orElseThrow();
-        CommandResult outcome = cluster.probes()
-                .pausedFor(() -> host.node()
-                        .fastdp(
-                                "doctor",
-                                "--timeout=1m",
-                                "--host-root=" + cluster.lab().directory("host"),
-                                host.dbPrefixFlag()));
+        CommandResult outcome = host.node()
+                .fastdp(
+                        "doctor",
+                        "--timeout=1m",
+                        "--host-root=" + cluster.lab().directory("host"),
+                        host.dbPrefixFlag());
         found.expect(outcome.status() < 2, Kind.DOCTOR, outcome.toString());
         List<String> expected = expectedPhrases();
         DoctorRuns.faults(outcome)
