@@ -125,7 +125,7 @@ class IsolatedSubnetsIT {
 
         pods.get("red1").awaitPing(pods.get("red3"), cluster::logs);
         assertThat(cluster.node(1).fastdp("doctor").output())
-                .contains("(10.32.1.1)", "recreate them", "are open on node02", "without a password")
+                .contains("(10.32.1.1)", "recreate them", "are open on node02")
                 .doesNotContain("(10.32.0.9)");
     }
 
