@@ -75,6 +75,31 @@ class AdmissionIT {
     }
 
     @Test
+    void rebootedHostAdmitsAReinstalledMemberButNoStranger() {
+        try (Lab lab = Lab.open()) {
+            String disk = "--db-prefix=" + lab.directory("disk").resolve("weave");
+            Agent before = lab.node(1)
+                    .launch(List.of(), FOUNDER, disk, "--admit=" + lab.node(2).address());
+            Agent lost = lab.node(2).launch(List.of(lab.node(1)), JOINER);
+            before.awaitEstablished("fastdp", 1);
+            lost.kill();
+            before.stop();
+            for (Node each : lab.nodes()) {
+                lab.unplug(each);
+                lab.remove(each);
+            }
+
+            // The rebooted host dials no one, and the other has a new name and an empty disk.
+            Agent rebooted = lab.node(1).launch(List.of(), FOUNDER, disk, "--no-discovery");
+            lab.node(2).launch(List.of(lab.node(1)), JOINER, "--name=00:00:00:00:01:02");
+
+            rebooted.awaitEstablished("fastdp", 1);
+            lab.node(1).pod("left").awaitPing(lab.node(2).pod("right"), rebooted::log);
+            assertThat(lab.node(3).isGreetedAt(lab.node(1).address())).isFalse();
+        }
+    }
+
+    @Test
     void admittedNetworkCountsForItsOwnFamilyOnly() {
         try (Lab lab = Lab.open(Lab.Underlay.BOTH)) {
             Node member = lab.node(1);

@@ -39,6 +39,13 @@ class FaultPlansIT {
         run("adopted-gateway", "nodes 3 no-openvswitch; fill; wipe 1; check; fail-over 1 2; check");
     }
 
+    /** A host's ports are tried only after a check, so the plan goes on after the one that follows the faults. */
+    @Test
+    @Thorough
+    void rebootedAndReplacedHostsStayClosed() {
+        run("second-day", "nodes 3 no-openvswitch; fill; check; reboot 2; rmpeer 1 3; fill; check; sleep 5; check");
+    }
+
     @Test
     @Thorough
     void gatewayReturnsAfterTheBridgeAndTheStateWereLostTogether() {
