@@ -13,6 +13,7 @@ import io.fastdp.tests.lab.faults.Conntrack;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.BuildJobNetwork;
 import io.fastdp.tests.lab.policy.ForbiddenConnections;
+import io.fastdp.tests.lab.policy.IsolatedMulticast;
 import io.fastdp.tests.lab.policy.LabDnsServer;
 import io.fastdp.tests.lab.policy.RandomApiFaults;
 import io.fastdp.tests.lab.run.AnyConfiguration;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Random faults of two nodes with cluster policies, and of their API server. No forbidden connection passes at any time.
  * During and after each fault, DNS and every known address work. After each, a new name works at the first attempt.
+ * An isolated pod has broadcast and multicast only while its namespace has the annotation.
  */
 @AnyConfiguration(repeatedInMain = false)
 @Thorough
@@ -46,6 +48,8 @@ class ClusterPolicyFaultsIT {
         FREEZE,
         API_OUTAGE,
         DELETED_TABLE,
+        DELETED_BRIDGE_TABLE,
+        ANNOTATION_EDIT,
         LOST_CONNECTIONS,
         POD_COMES_AND_GOES,
         POLICY_EDIT
@@ -55,6 +59,7 @@ class ClusterPolicyFaultsIT {
     private final Random random = new Random();
     private BuildJobNetwork network;
     private KubernetesNode second;
+    private IsolatedMulticast multicast;
     private String[] variables;
     private int names;
     private int checks;
@@ -72,6 +77,7 @@ class ClusterPolicyFaultsIT {
             second.launch(variables);
             second.awaitEnforced();
             ForbiddenConnections forbidden = new ForbiddenConnections(network.kubernetes(), second);
+            multicast = new IsolatedMulticast(network.kubernetes(), second);
             for (int step = 0; step < STEPS; step++) {
                 network.inPod(() -> {
                     known.add(resolve(++names + ".ok.test"));
@@ -79,10 +85,10 @@ class ClusterPolicyFaultsIT {
                 });
                 Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
                 System.out.println("seed " + seed + ", step " + step + ": " + fault);
-                if (fault == Fault.DELETED_TABLE) {
-                    suffer(fault); // nothing is filtered until the repair
-                } else {
-                    forbidden.assertBlockedDuring(() -> suffer(fault));
+                switch (fault) {
+                    case DELETED_TABLE, DELETED_BRIDGE_TABLE -> suffer(fault); // nothing is filtered until the repair
+                    case ANNOTATION_EDIT -> forbidden.assertBlockedDuring(() -> suffer(fault));
+                    default -> forbidden.assertBlockedDuring(() -> multicast.assertVerdictDuring(() -> suffer(fault)));
                 }
                 assertRulesHold();
             }
@@ -153,6 +159,14 @@ class ClusterPolicyFaultsIT {
                                 .run("nft", "list chain inet fastdp-policy egress")
                                 .succeeded());
             }
+            case DELETED_BRIDGE_TABLE -> {
+                kubernetes
+                        .node()
+                        .run("nft", "delete table bridge fastdp-policy")
+                        .orFail();
+                multicast.awaitVerdict();
+            }
+            case ANNOTATION_EDIT -> multicast.toggleAnnotation();
             case LOST_CONNECTIONS -> Conntrack.flush(kubernetes.node());
             case POD_COMES_AND_GOES -> {
                 kubernetes.run("build-1");

@@ -7,6 +7,8 @@ import io.fastdp.tests.lab.TestPod;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
@@ -32,12 +34,20 @@ public final class NewConnectionStream implements Closeable {
 
     /** Starts sending to {@code port}, which no other stream may use. */
     public NewConnectionStream(TestPod from, TestPod to, int port) throws IOException {
-        ends = from + " to " + to;
+        this(from, to, new InetSocketAddress(to.address(), port));
+    }
+
+    /** Starts sending to a target that may be a broadcast address, or a group that the receiver then joins. */
+    public NewConnectionStream(TestPod from, TestPod to, InetSocketAddress target) throws IOException {
+        ends = from + " to " + to + " at " + target;
         source = NetworkNamespace.ofPath(from.namespace());
         destination = NetworkNamespace.ofPath(to.namespace());
-        receiver = destination.call(() -> DatagramChannel.open().bind(new InetSocketAddress(port)));
+        receiver = destination.call(() -> DatagramChannel.open().bind(new InetSocketAddress(target.getPort())));
         receiver.configureBlocking(false);
-        InetSocketAddress target = new InetSocketAddress(to.address(), port);
+        if (target.getAddress().isMulticastAddress()) {
+            String device = to.device();
+            destination.call(() -> receiver.join(target.getAddress(), NetworkInterface.getByName(device)));
+        }
         thread = new Thread(() -> run(target), "new-connections");
         thread.setDaemon(true);
         thread.start();
@@ -48,6 +58,7 @@ public final class NewConnectionStream implements Closeable {
             source.call(() -> {
                 while (!isOver) {
                     try (DatagramChannel socket = DatagramChannel.open()) {
+                        socket.setOption(StandardSocketOptions.SO_BROADCAST, true);
                         socket.send(ByteBuffer.allocate(Integer.BYTES).putInt(0, tried.get()), target);
                     }
                     tried.incrementAndGet();
