@@ -50,7 +50,7 @@ record Activation(AgentContext agent, AgentCore core) {
                 agent.problems));
         startForwarding(ports);
         ports.start();
-        core.programmer()
+        core.scheduler()
                 .every(
                         RoutedFilter.AUDIT_INTERVAL,
                         "the filter of routed connections",
@@ -77,7 +77,7 @@ record Activation(AgentContext agent, AgentCore core) {
         core.devices().dataPath().start();
         forwarding.sleeve().ifPresent(SleeveForwarder::start);
         PodMtuReconciler mtu = core.devices().setup().mtu();
-        core.programmer().every(PodMtuReconciler.INTERVAL, "MTU of containers", () -> {
+        core.scheduler().every(PodMtuReconciler.INTERVAL, "MTU of containers", () -> {
             mtu.check(forwarding.loop().state(), forwarding.gossip().claims());
             mtu.own().ifPresent(forwarding.gossip()::announceMtu);
         });

@@ -38,7 +38,7 @@ record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding)
         var adoption = new Feature.Adoption(
                 forwarding.mesh(),
                 forwarding.loop()::state,
-                forwarding.programmer(),
+                forwarding.programmer().scheduler(),
                 bridge.attached(),
                 bridge.gateway(),
                 found);

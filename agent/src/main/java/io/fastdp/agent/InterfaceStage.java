@@ -76,7 +76,7 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
     }
 
     private void searchContainers(Runnable then) {
-        core.programmer().run("attached interfaces", () -> {
+        core.scheduler().run("attached interfaces", () -> {
             core.host().bridge().search();
             then.run();
         });
@@ -161,7 +161,7 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
         Runnable announce = () -> {
             LOG.info("Leaving the network");
             core.forwarding().announceLeave().run();
-            core.programmer()
+            core.scheduler()
                     .later(
                             LEAVE_DELAY,
                             "leaving the network",

@@ -13,6 +13,7 @@ import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.device.RepairBackoff;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.loop.AgentLoop;
 import io.fastdp.controller.loop.BacklogLogger;
 import io.fastdp.controller.membership.Members;
@@ -28,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Schedules the periodic repairs and scans of a running agent. They run on the kernel programmer's thread. */
+/** Schedules the periodic repairs and scans of a running agent. They run on the kernel scheduler's thread. */
 final class Maintenance {
     private static final Duration LIST_INTERVAL = Duration.ofSeconds(10);
     private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(1);
@@ -39,6 +40,7 @@ final class Maintenance {
     private final Forwarding forwarding;
     private final HostBridge host;
     private final KernelProgrammer programmer;
+    private final KernelScheduler scheduler;
     private final AgentLoop loop;
     private final Mesh mesh;
 
@@ -48,6 +50,7 @@ final class Maintenance {
         this.forwarding = core.forwarding();
         this.host = core.host().bridge();
         this.programmer = forwarding.programmer();
+        this.scheduler = programmer.scheduler();
         this.loop = forwarding.loop();
         this.mesh = forwarding.mesh();
     }
@@ -56,10 +59,10 @@ final class Maintenance {
         BridgeState bridge = devices.bridge();
         maintainBridge(devices.setup(), devices.isolation());
         maintainForwarding();
-        devices.setup().selector().restartWhenModuleAppears(bridge, programmer, agent.restart(mesh));
+        devices.setup().selector().restartWhenModuleAppears(bridge, scheduler, agent.restart(mesh));
         forwarding.addresses().ifPresent(this::maintainAddresses);
         if (bridge.routerPort().isPresent()) {
-            var detector = new AddressMoveDetector(loop::state, programmer, host::search);
+            var detector = new AddressMoveDetector(loop::state, scheduler, host::search);
             String name = agent.config.datapath().bridge();
             boolean hasIpv6 = agent.config.ipam().ipv6().isPresent();
             agent.parts.add(
@@ -93,25 +96,25 @@ final class Maintenance {
                             return false;
                         })));
         isolation.ifPresent(it -> {
-            programmer.every(LIST_INTERVAL, "the way through the host's firewall", it::checkFirewall);
-            programmer.every(LIST_INTERVAL, "the filters in the containers", it::checkContainers);
+            scheduler.every(LIST_INTERVAL, "the way through the host's firewall", it::checkFirewall);
+            scheduler.every(LIST_INTERVAL, "the filters in the containers", it::checkContainers);
         });
-        programmer.every(LIST_INTERVAL, "attached interfaces", host::search);
-        programmer.every(
+        scheduler.every(LIST_INTERVAL, "attached interfaces", host::search);
+        scheduler.every(
                 LIST_INTERVAL,
                 "former prefixes",
                 () -> host.gateway().expire(host.attacher(), loop.state().endpoints()));
     }
 
     private void maintainForwarding() {
-        programmer.every(AlignedClock.INTERVAL, "clock", agent.clock::align);
-        programmer.every(BacklogLogger.INTERVAL, "event backlog", new BacklogLogger(agent.queue, loop::hang));
-        programmer.every(
+        scheduler.every(AlignedClock.INTERVAL, "clock", agent.clock::align);
+        scheduler.every(BacklogLogger.INTERVAL, "event backlog", new BacklogLogger(agent.queue, loop::hang));
+        scheduler.every(
                 HeldPeerRedialler.INTERVAL,
                 "held peers",
                 new HeldPeerRedialler(loop::state, agent.clock, mesh::networkChanged)::run);
-        programmer.every(Members.EXPIRY_INTERVAL, "members' addresses", forwarding.members()::expire);
-        programmer.every(PRUNE_INTERVAL, "stale announcements", () -> {
+        scheduler.every(Members.EXPIRY_INTERVAL, "members' addresses", forwarding.members()::expire);
+        scheduler.every(PRUNE_INTERVAL, "stale announcements", () -> {
             RoutingTable now = loop.state().routingTable();
             forwarding.gossip().prune(peer -> now.peer(peer).isEmpty());
             Set<PeerName> announcing = forwarding.gossip().claims().knownPeers();
@@ -124,13 +127,13 @@ final class Maintenance {
     }
 
     private void maintainAddresses(IpamIntegration addresses) {
-        programmer.every(
+        scheduler.every(
                 WEAVE_PEERS_INTERVAL,
                 "Weave Net peers",
                 () -> addresses.reportWeavePeers(
                         mesh.view(), forwarding.gossip().claims(), agent.clock.get()));
         forwarding.revoker().watch(() -> addresses.host().status().problems().declaredGone());
-        new AllocatorWatchdog(addresses.host()::isBroken, agent.restart(mesh)).watch(programmer);
-        addresses.watchBridge(programmer, host.gateway(), host.attacher(), host.attached(), devices.services());
+        new AllocatorWatchdog(addresses.host()::isBroken, agent.restart(mesh)).watch(scheduler);
+        addresses.watchBridge(scheduler, host.gateway(), host.attacher(), host.attached(), devices.services());
     }
 }

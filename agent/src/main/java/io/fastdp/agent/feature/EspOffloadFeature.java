@@ -74,8 +74,7 @@ final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, Esp
         @Override
         public void prepare(Node node) {
             if (context.config().mesh().password().isEmpty()) {
-                node.programmer()
-                        .run("the guard of the ESP offload", () -> AgentTable.OFFLOAD.remove(context.kernel()));
+                node.scheduler().run("the guard of the ESP offload", () -> AgentTable.OFFLOAD.remove(context.kernel()));
                 report = Optional.of(new EspOffloadReport(List.of(), "not needed without a password"))
                         .filter(any -> settings.isOn());
                 return;
@@ -86,7 +85,7 @@ final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, Esp
                 LOG.info("The ESP offload is {}", report.orElseThrow().summary());
             }
             Supplier<Boolean> mayBeBuiltIn = Suppliers.memoize(EspOffload::mayBeBuiltIn);
-            node.programmer().every(AUDIT_INTERVAL, "the guard of the ESP offload", () -> {
+            node.scheduler().every(AUDIT_INTERVAL, "the guard of the ESP offload", () -> {
                 if (guard.wasWritten() || EspOffload.isAnyLoaded() || mayBeBuiltIn.get()) {
                     guard.reconcile();
                 }

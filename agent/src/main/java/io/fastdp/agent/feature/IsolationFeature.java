@@ -115,7 +115,7 @@ final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport
         @Override
         public Optional<Instance<IsolationReport>> start(Node node) throws IOException {
             if (!subnets.isOn()) {
-                node.programmer()
+                node.scheduler()
                         .run(
                                 "isolated subnets",
                                 () -> AgentTable.SUBNETS
@@ -135,8 +135,8 @@ final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport
                             subnets.range().orElseThrow()));
             filter.update();
             started = Optional.of(filter);
-            node.programmer().every(AUDIT_INTERVAL, "isolated subnets", filter::repair);
-            node.programmer().every(SCAN_INTERVAL, "ports of isolated subnets", filter::update);
+            node.scheduler().every(AUDIT_INTERVAL, "isolated subnets", filter::repair);
+            node.scheduler().every(SCAN_INTERVAL, "ports of isolated subnets", filter::update);
             return Optional.of(() -> Optional.of(report(filter.members(), node)));
         }
 

@@ -1,6 +1,6 @@
 package io.fastdp.controller.addressing;
 
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -19,8 +19,8 @@ public record AllocatorWatchdog(BooleanSupplier isBroken, Runnable restart) {
     private static final Logger LOG = LoggerFactory.getLogger(AllocatorWatchdog.class);
 
     /** Checks periodically, first after one interval. */
-    public void watch(KernelProgrammer programmer) {
-        programmer.later(INTERVAL, "allocator", () -> programmer.every(INTERVAL, "allocator", this::check));
+    public void watch(KernelScheduler scheduler) {
+        scheduler.later(INTERVAL, "allocator", () -> scheduler.every(INTERVAL, "allocator", this::check));
     }
 
     void check() {

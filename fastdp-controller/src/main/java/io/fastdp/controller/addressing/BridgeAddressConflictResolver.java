@@ -3,7 +3,7 @@ package io.fastdp.controller.addressing;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.gateway.HostGateway;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorStatus;
@@ -19,35 +19,35 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces the host's IP address on the bridge with a newly allocated one when another node owns and uses that address.
  * This happens, for example, with an address left over from an earlier cluster. The conflict is detected on the IP
- * address allocator's thread and resolved on the thread of the {@link KernelProgrammer}.
+ * address allocator's thread and resolved on the thread of the {@link KernelScheduler}.
  */
-final class BridgeAddressConflictResolver implements KernelProgrammer.KernelWork {
+final class BridgeAddressConflictResolver implements KernelScheduler.KernelWork {
     /** The interval at which a failed replacement is retried. */
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(BridgeAddressConflictResolver.class);
 
     private final AllocatorService addresses;
-    private final KernelProgrammer programmer;
+    private final KernelScheduler scheduler;
     private final HostGateway gateway;
     private final Attacher attacher;
     private CompletableFuture<AllocatorReply> pending =
             CompletableFuture.completedFuture(new AllocatorReply.Cancelled());
 
     private BridgeAddressConflictResolver(
-            AllocatorService addresses, KernelProgrammer programmer, HostGateway gateway, Attacher attacher) {
+            AllocatorService addresses, KernelScheduler scheduler, HostGateway gateway, Attacher attacher) {
         this.addresses = addresses;
-        this.programmer = programmer;
+        this.scheduler = scheduler;
         this.gateway = gateway;
         this.attacher = attacher;
     }
 
     /** Begins to listen to the allocator. */
-    static void watch(AllocatorService addresses, KernelProgrammer programmer, HostGateway gateway, Attacher attacher) {
+    static void watch(AllocatorService addresses, KernelScheduler scheduler, HostGateway gateway, Attacher attacher) {
         BridgeAddressConflictResolver resolver =
-                new BridgeAddressConflictResolver(addresses, programmer, gateway, attacher);
+                new BridgeAddressConflictResolver(addresses, scheduler, gateway, attacher);
         addresses.listen(resolver::check);
-        programmer.every(RETRY, "address conflict", resolver);
+        scheduler.every(RETRY, "address conflict", resolver);
     }
 
     private void check(AllocatorStatus status) {
@@ -63,7 +63,7 @@ final class BridgeAddressConflictResolver implements KernelProgrammer.KernelWork
                     "The bridge's address {} is in use at {}, which owns it; replacing the address",
                     clash.address(),
                     clash.owner());
-            programmer.run("address conflict", this);
+            scheduler.run("address conflict", this);
         });
     }
 
@@ -86,7 +86,7 @@ final class BridgeAddressConflictResolver implements KernelProgrammer.KernelWork
     }
 
     private void replace(Cidr old, Cidr next) {
-        programmer.run("address of the bridge", () -> {
+        scheduler.run("address of the bridge", () -> {
             gateway.replace(attacher, old, next);
             LOG.info("The bridge now has address {}, and containers use it as their gateway", next);
         });

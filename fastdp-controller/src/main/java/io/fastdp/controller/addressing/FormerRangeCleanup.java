@@ -5,7 +5,7 @@ import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.gateway.HostGateway;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
 import java.io.IOException;
@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * Removes the bridge's old IP addresses after the operator has changed the range from which containers get addresses.
  * The former range may now be in use elsewhere, so the bridge must not keep addresses and routes in it. The removal
  * waits until no local container uses that range; meanwhile a file records the range. Confined to the thread of the
- * {@link KernelProgrammer}.
+ * {@link KernelScheduler}.
  */
-final class FormerRangeCleanup implements KernelProgrammer.KernelWork {
+final class FormerRangeCleanup implements KernelScheduler.KernelWork {
     private static final Logger LOG = LoggerFactory.getLogger(FormerRangeCleanup.class);
 
     private final Path file;

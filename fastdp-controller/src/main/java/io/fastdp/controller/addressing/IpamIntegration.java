@@ -7,7 +7,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.gateway.HostGateway;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.ipam.Allocator;
 import io.fastdp.ipam.AllocatorConfig;
@@ -130,17 +130,17 @@ public final class IpamIntegration {
 
     /** Starts removing bridge addresses that belong to another node, to a former allocation range or to Services. */
     public void watchBridge(
-            KernelProgrammer programmer,
+            KernelScheduler scheduler,
             HostGateway gateway,
             Attacher attacher,
             AttachedContainers attached,
             ServiceRangeReconciler services) {
-        services.start(config.ipam().ipv6(), host, programmer, gateway, attacher, attached);
-        BridgeAddressConflictResolver.watch(host, programmer, gateway, attacher);
+        services.start(config.ipam().ipv6(), host, scheduler, gateway, attacher, attached);
+        BridgeAddressConflictResolver.watch(host, scheduler, gateway, attacher);
         Path file = AgentFile.FORMER_RANGE.path(config.identity().dbPrefix());
         FormerRangeCleanup former = new FormerRangeCleanup(file, range(), attacher, gateway);
         first.saved().ifPresent(saved -> former.saved(saved.ring().universe()));
-        programmer.every(FORMER_RANGE_INTERVAL, "former range", former);
+        scheduler.every(FORMER_RANGE_INTERVAL, "former range", former);
     }
 
     private Cidr range() {

@@ -12,7 +12,7 @@ import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.attach.ServiceRoutes;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.gateway.HostGateway;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.address.Cidr;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * out such addresses, maintains the {@link ServiceRoutes}, moves the bridge's address out of the Service ranges, and
  * reports the pods that have an address in them. It is idle until it receives such a range.
  *
- * <p>Thread-safe. The kernel is changed on the thread of the {@link KernelProgrammer}.
+ * <p>Thread-safe. The kernel is changed on the thread of the {@link KernelScheduler}.
  */
 public final class ServiceRangeReconciler {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -55,7 +55,7 @@ public final class ServiceRangeReconciler {
 
     private volatile Optional<Node> node = Optional.empty();
 
-    // Confined to the programmer's thread.
+    // Confined to the scheduler's thread.
     private Routed routed = new Routed(List.of(), Set.of());
     private List<String> hidden = List.of();
     private CompletableFuture<?> replacing = CompletableFuture.completedFuture(null);
@@ -70,10 +70,10 @@ public final class ServiceRangeReconciler {
         public static final Cluster NONE = new Cluster(List.of(), address -> Optional.empty());
     }
 
-    /** @param attacher used on the programmer's thread only */
+    /** @param attacher used on the scheduler's thread only */
     private record Node(
             AllocatorService allocator,
-            KernelProgrammer programmer,
+            KernelScheduler scheduler,
             HostGateway gateway,
             Attacher attacher,
             Optional<Ipv6Range> ipv6) {}
@@ -92,14 +92,14 @@ public final class ServiceRangeReconciler {
     public void start(
             Optional<Ipv6Range> ipv6,
             AllocatorService allocator,
-            KernelProgrammer programmer,
+            KernelScheduler scheduler,
             HostGateway gateway,
             Attacher attacher,
             AttachedContainers attached) {
-        Node started = new Node(allocator, programmer, gateway, attacher, ipv6);
+        Node started = new Node(allocator, scheduler, gateway, attacher, ipv6);
         node = Optional.of(started);
         attached.follow(this::reportPods);
-        programmer.every(INTERVAL, TASK, () -> reconcile(started));
+        scheduler.every(INTERVAL, TASK, () -> reconcile(started));
     }
 
     /** Replaces the ranges. No allocation that is requested after this call gets one of their addresses. */
@@ -119,7 +119,7 @@ public final class ServiceRangeReconciler {
             LOG.info("Service ranges inside the pods' range, which get no pods and are routed: {}", next.routed());
             problems.resolve(TASK + " cover");
         }
-        started.programmer().run(TASK, () -> reconcile(started));
+        started.scheduler().run(TASK, () -> reconcile(started));
     }
 
     /** The Service ranges that containers reach through their gateway. */
@@ -174,7 +174,7 @@ public final class ServiceRangeReconciler {
                 .ask(n -> new AllocatorEvent.Allocate(n, AttachmentService.EXPOSED, Optional.of(old.network()), false))
                 .thenAccept(reply -> {
                     if (reply instanceof AllocatorReply.Addresses given) {
-                        on.programmer()
+                        on.scheduler()
                                 .run(
                                         TASK,
                                         () -> replace(on, old, given.addresses().get(0)));
@@ -194,7 +194,7 @@ public final class ServiceRangeReconciler {
         }
         LOG.warn("The bridge's address {} lay in a Service range; the pods' gateway is now {}", old, next);
         var unused = on.allocator().ask(n -> new AllocatorEvent.Free(n, AttachmentService.EXPOSED, old.address()));
-        on.programmer().later(ATTACH_TIME, TASK, () -> {
+        on.scheduler().later(ATTACH_TIME, TASK, () -> {
             on.attacher().bridgeAddresses().reroute(old.address(), next.address());
             if (on.ipv6().isPresent()) {
                 on.attacher()

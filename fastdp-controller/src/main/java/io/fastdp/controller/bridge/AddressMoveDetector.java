@@ -2,7 +2,7 @@ package io.fastdp.controller.bridge;
 
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.LocalEndpoint;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.neighbour.NeighbourRelay;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
@@ -21,22 +21,22 @@ public final class AddressMoveDetector implements NeighbourRelay.Listener {
     private static final Duration RESCAN_DELAY = Duration.ofMillis(100);
 
     private final Supplier<ForwardingState> state;
-    private final KernelProgrammer programmer;
-    private final KernelProgrammer.KernelWork rescan;
+    private final KernelScheduler scheduler;
+    private final KernelScheduler.KernelWork rescan;
     private final AtomicBoolean waiting = new AtomicBoolean();
 
-    /** @param rescan rescans all containers; runs on the programmer's thread */
+    /** @param rescan rescans all containers; runs on the scheduler's thread */
     public AddressMoveDetector(
-            Supplier<ForwardingState> state, KernelProgrammer programmer, KernelProgrammer.KernelWork rescan) {
+            Supplier<ForwardingState> state, KernelScheduler scheduler, KernelScheduler.KernelWork rescan) {
         this.state = state;
-        this.programmer = programmer;
+        this.scheduler = scheduler;
         this.rescan = rescan;
     }
 
     @Override
     public void announced(InetAddress address, MacAddress mac, boolean local) {
         if (isNews(address, mac, local) && waiting.compareAndSet(false, true)) {
-            programmer.later(RESCAN_DELAY, "announced address", () -> {
+            scheduler.later(RESCAN_DELAY, "announced address", () -> {
                 waiting.set(false);
                 if (isNews(address, mac, local)) {
                     rescan.run();

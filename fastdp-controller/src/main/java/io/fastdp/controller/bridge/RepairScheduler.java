@@ -1,6 +1,7 @@
 package io.fastdp.controller.bridge;
 
 import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -27,18 +28,18 @@ public final class RepairScheduler {
 
     /** Runs each repair as a task of its own on the programmer's thread, so that a failure does not stop the others. */
     public static void start(KernelProgrammer programmer, DeviceReconciler devices, List<Repair> repairs) {
-        Function<Repair, KernelProgrammer.KernelWork> run = repair -> () -> {
+        Function<Repair, KernelScheduler.KernelWork> run = repair -> () -> {
             if (!devices.isStopped() && repair.work().call()) {
                 // The kernel drops a device's neighbours with its last address, or when it goes down.
                 programmer.auditNeighbours();
             }
         };
-        repairs.forEach(each -> programmer.every(DeviceReconciler.INTERVAL, each.what(), run.apply(each)));
+        repairs.forEach(each -> programmer.scheduler().every(DeviceReconciler.INTERVAL, each.what(), run.apply(each)));
         AtomicBoolean alarmed = new AtomicBoolean();
         devices.onAlarm(() -> {
             if (!alarmed.getAndSet(true)) {
-                programmer.later(AFTER_ALARM, "alarm", () -> alarmed.set(false));
-                repairs.forEach(each -> programmer.later(AFTER_ALARM, each.what(), run.apply(each)));
+                programmer.scheduler().later(AFTER_ALARM, "alarm", () -> alarmed.set(false));
+                repairs.forEach(each -> programmer.scheduler().later(AFTER_ALARM, each.what(), run.apply(each)));
             }
         });
     }

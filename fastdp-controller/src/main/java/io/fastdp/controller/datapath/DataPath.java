@@ -6,7 +6,7 @@ import io.fastdp.controller.forwarding.DatapathPorts;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.NetlinkException;
@@ -75,7 +75,7 @@ public interface DataPath {
     Optional<SleeveForwarder> openSleeve(SleeveOpener opener) throws IOException;
 
     /**
-     * Opens the tables that the {@link KernelProgrammer} maintains.
+     * Opens the tables that the {@code KernelProgrammer} maintains.
      *
      * @param sleeve receives frames that arrive over VXLAN and continue over sleeve
      * @param peerPorts is told which bridge ports lead to peers
@@ -90,18 +90,18 @@ public interface DataPath {
 
     /**
      * Enables VXLAN to a further UDP port and then posts {@code VxlanVportOpened}. Like the next three methods, it is called on
-     * the agent loop and leaves blocking work to the programmer.
+     * the agent loop and leaves blocking work to the scheduler.
      */
-    default void openVxlanPort(int udpPort, KernelProgrammer programmer) {}
+    default void openVxlanPort(int udpPort, KernelScheduler scheduler) {}
 
     /** Releases a UDP port that no peer uses any more. */
-    default void closeVxlanPort(int udpPort, KernelProgrammer programmer) {}
+    default void closeVxlanPort(int udpPort, KernelScheduler scheduler) {}
 
     /** Recreates the port to the bridge after another program removed it. */
-    default void restoreBridgePort(KernelProgrammer programmer) {}
+    default void restoreBridgePort(KernelScheduler scheduler) {}
 
     /** Recreates the port to the sleeve forwarder after another program removed it. */
-    default void restoreSleevePort(KernelProgrammer programmer) {}
+    default void restoreSleevePort(KernelScheduler scheduler) {}
 
     /** Lists the vports for a report. Any thread may call this and the next two methods. */
     default List<Vport> vports() throws NetlinkException {

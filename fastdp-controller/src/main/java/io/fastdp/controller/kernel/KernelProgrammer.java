@@ -3,13 +3,12 @@ package io.fastdp.controller.kernel;
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import io.fastdp.base.concurrent.LatestValue;
-import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
+import io.fastdp.controller.kernel.KernelScheduler.KernelWork;
 import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.neighbour.BridgeEndpoint;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
@@ -31,23 +30,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the agent's forwarding decisions to the kernel. It does so on its own thread, {@code fastdp-kernel}, so that
- * the agent's main loop never waits for the kernel. Thread-safe.
+ * Writes the agent's forwarding decisions to the kernel. It does so on the thread of its {@link KernelScheduler},
+ * so that the agent's main loop never waits for the kernel. Thread-safe.
  *
  * <p>The main loop submits the desired kernel state as a {@link KernelPlan}. This class then updates IPsec, the
  * openvswitch flows or VXLAN devices (through a {@link DataPathReconciler}), and the bridge's neighbour entries. If
  * several plans are waiting, it applies only the newest. It also audits the kernel periodically, to repair what other
- * programs have changed. The same thread sends single frames, such as heartbeats, and runs tasks that other classes
- * queue.
+ * programs have changed. The same thread sends single frames, such as heartbeats.
  *
  * <p>After a restart, the previous agent's flows keep forwarding while peers reconnect. Those that no plan contains are
  * deleted when {@link #ADOPTION_GRACE} has passed. They are deleted earlier if they overlap a planned flow, or if a
@@ -76,7 +70,6 @@ public final class KernelProgrammer implements AutoCloseable {
     /** {@code OVS_PACKET_HASH_SW_BIT}: the kernel takes this hash for the source port, instead of computing one. */
     private static final long SOFTWARE_HASH = 1L << 32;
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Logger LOG = LoggerFactory.getLogger(KernelProgrammer.class);
 
     private final SenderFilter senders;
@@ -87,8 +80,7 @@ public final class KernelProgrammer implements AutoCloseable {
     private final ProgrammerCounters counters;
     private final OpenProblems problems;
     private final LatestValue<KernelPlan> newest = new LatestValue<>();
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-kernel"));
+    private final KernelScheduler scheduler;
     private ReachableEndpoints wantedEndpoints = ReachableEndpoints.NONE;
     private ReachableEndpoints currentEndpoints = ReachableEndpoints.NONE;
     private boolean lostNeighbours;
@@ -100,6 +92,9 @@ public final class KernelProgrammer implements AutoCloseable {
      * that its path needs.
      */
     private @Nullable Batch frames;
+
+    /** The sequence number of the task that sends {@link #frames}. */
+    private long framesTask;
 
     /** Octets of all frames that the kernel has not accepted yet. */
     private long waiting;
@@ -127,6 +122,7 @@ public final class KernelProgrammer implements AutoCloseable {
         this.events = events;
         this.counters = counters;
         this.problems = problems;
+        this.scheduler = new KernelScheduler(counters, problems);
     }
 
     /**
@@ -138,11 +134,14 @@ public final class KernelProgrammer implements AutoCloseable {
         ipsec.ifPresentOrElse(
                 it -> encryption = new IpsecReconciler(it, events, () -> Duration.ofNanos(System.nanoTime())),
                 guard::replaceIpsec);
-        later(ADOPTION_GRACE, "end of adoption", tables::endAdoption);
-        every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
-        every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
-        every(AUDIT_INTERVAL, "cleartext guard", guard::audit);
-        later(AUDIT_INTERVAL, "neighbours", () -> every(AUDIT_INTERVAL, "neighbours", paced(this::checkNeighbours)));
+        scheduler.later(ADOPTION_GRACE, "end of adoption", tables::endAdoption);
+        scheduler.every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
+        scheduler.every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
+        scheduler.every(AUDIT_INTERVAL, "cleartext guard", guard::audit);
+        scheduler.later(
+                AUDIT_INTERVAL,
+                "neighbours",
+                () -> scheduler.every(AUDIT_INTERVAL, "neighbours", paced(this::checkNeighbours)));
     }
 
     private int intervalsPerAudit() {
@@ -162,7 +161,7 @@ public final class KernelProgrammer implements AutoCloseable {
 
     /** Deletes unwanted adopted flows, without waiting for the mesh any longer. */
     public void endAdoption() {
-        run("end of adoption", tables::endAdoption);
+        scheduler.run("end of adoption", tables::endAdoption);
     }
 
     /**
@@ -171,17 +170,22 @@ public final class KernelProgrammer implements AutoCloseable {
      * containers to other nodes.
      */
     public void endAdoptionOfReleased() {
-        run("inherited flows", tables::endAdoptionOfReleased);
+        scheduler.run("inherited flows", tables::endAdoptionOfReleased);
     }
 
     /** Restores IPsec policies that another program removed; queued behind other work. */
     void repairEncryption() {
-        run("IPsec", this::auditEncryption);
+        scheduler.run("IPsec", this::auditEncryption);
     }
 
     /** Ends the grace period for the IPsec keys of all hosts but these; queued behind other work. */
     public void revokeKeysExcept(Set<InetAddress> hosts) {
-        run("IPsec", () -> Optional.ofNullable(encryption).ifPresent(it -> it.revokeAllBut(hosts)));
+        scheduler.run("IPsec", () -> Optional.ofNullable(encryption).ifPresent(it -> it.revokeAllBut(hosts)));
+    }
+
+    /** Runs other work on the same thread, in order with the plans and frames. */
+    public KernelScheduler scheduler() {
+        return scheduler;
     }
 
     /** Counters of the work done. */
@@ -198,7 +202,7 @@ public final class KernelProgrammer implements AutoCloseable {
     public void answerFor(List<BridgeEndpoint> endpoints) {
         if (!endpoints.equals(anycast)) {
             anycast = endpoints;
-            run("neighbours", () -> {
+            scheduler.run("neighbours", () -> {
                 if (!wantedEndpoints.bridge().isZero()) {
                     neighbours.converge(allEndpoints());
                 }
@@ -213,7 +217,7 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Queues a plan. It replaces an older one that is still waiting. */
     public void want(KernelPlan plan) {
         if (newest.put(plan)) {
-            run("flows", this::applyNewest);
+            scheduler.run("flows", this::applyNewest);
         }
     }
 
@@ -254,9 +258,9 @@ public final class KernelProgrammer implements AutoCloseable {
     }
 
     private Batch openBatch() {
-        if (frames == null) {
+        if (frames == null || !scheduler.isLast(framesTask)) {
             Batch begun = new Batch(new ArrayList<>(), new ArrayList<>());
-            run("frames", () -> execute(begun));
+            framesTask = scheduler.queue("frames", () -> execute(begun));
             frames = begun;
         }
         return frames;
@@ -283,78 +287,9 @@ public final class KernelProgrammer implements AutoCloseable {
         batch.forEach(packet -> waiting -= packet.frame().remaining() + FRAME_OVERHEAD);
     }
 
-    /** Queues other work for the kernel. */
-    public synchronized void run(String what, KernelWork work) {
-        frames = null;
-        if (!thread.isShutdown()) {
-            thread.execute(() -> guarded(what, work));
-        }
-    }
-
-    /** Queues other work after a delay, once. */
-    public void later(Duration delay, String what, KernelWork work) {
-        if (!thread.isShutdown()) {
-            var unused = thread.schedule(() -> guarded(what, work), delay.toMillis(), TimeUnit.MILLISECONDS);
-        }
-    }
-
-    /**
-     * Queues other work repeatedly; the first run is at once. The later ones are at multiples of the interval, so that
-     * the thread wakes up once for all periodic work. The pause between two runs is at least half an interval.
-     */
-    public void every(Duration interval, String what, KernelWork work) {
-        repeat(0, interval.toNanos(), () -> watched(what, work));
-    }
-
-    private void repeat(long delay, long interval, Runnable work) {
-        Runnable once = () -> {
-            work.run();
-            long untilMultiple = interval - Math.floorMod(System.nanoTime(), interval);
-            repeat(untilMultiple < interval / 2 ? untilMultiple + interval : untilMultiple, interval, work);
-        };
-        try {
-            var unused = thread.schedule(once, delay, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Periodic work ends, because the programmer is closed");
-        }
-    }
-
-    /** Work that may fail in the kernel. */
-    @FunctionalInterface
-    public interface KernelWork {
-        /** Does the work. */
-        void run() throws Exception;
-    }
-
     /** Failures of the repeated work, until it succeeds, and problems that other parts add. */
     public OpenProblems problems() {
         return problems;
-    }
-
-    private void watched(String what, KernelWork work) {
-        guarded(what, work)
-                .ifPresentOrElse(
-                        failure -> problems.report(
-                                what,
-                                ProblemCode.KERNEL_PROGRAMMING,
-                                "Programming the kernel (" + what + ") failed: " + failure),
-                        () -> problems.resolve(what));
-    }
-
-    /** Does the work; returns the reason if it failed. */
-    private Optional<String> guarded(String what, KernelWork work) {
-        try {
-            work.run();
-            return Optional.empty();
-        } catch (NetlinkException | BridgeException e) {
-            counters.add(Count.FAILED, 1);
-            LOG.warn("Programming the kernel ({}) failed: {}", what, e.getMessage());
-            return Optional.of(String.valueOf(e.getMessage()));
-        } catch (Exception e) {
-            counters.add(Count.FAILED, 1);
-            LOG.error("Programming the kernel ({}) failed", what, e);
-            return Optional.of(e.getMessage() == null ? e.toString() : e.getMessage());
-        }
     }
 
     private void applyNewest() throws NetlinkException {
@@ -377,7 +312,7 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Applies IPsec and the sender filter. Whichever of them refuses unknown senders is in place before the other goes. */
     private void protect(KernelPlan plan) {
         unfiltered = plan.encryption();
-        watched("cleartext guard", () -> guard.want(plan.guard(), unfiltered.kept()));
+        scheduler.watched("cleartext guard", () -> guard.want(plan.guard(), unfiltered.kept()));
         boolean filtered = plan.senders().filter(senders::allowOnly).isPresent();
         if (encryption != null) {
             encryption.want(filtered ? unfiltered.betweenHosts() : unfiltered);
@@ -385,7 +320,7 @@ public final class KernelProgrammer implements AutoCloseable {
             unfiltered.policies().forEach(this::refuse);
         }
         if (!filtered && (encryption == null || encryption.hasAllPolicies())) {
-            guarded("sender filter", senders::remove);
+            scheduler.guarded("sender filter", senders::remove);
         }
         boolean isOpen = guard.isUnsupported()
                 || (plan.guard().isEmpty() && plan.senders().isPresent());
@@ -401,7 +336,7 @@ public final class KernelProgrammer implements AutoCloseable {
     private void followPeerPorts() throws NetlinkException {
         tables.report(counters, problems);
         wantedEndpoints = wantedEndpoints.behind(tables.peerPorts());
-        watched("shared ports", () -> tables.reach(wantedEndpoints));
+        scheduler.watched("shared ports", () -> tables.reach(wantedEndpoints));
         try {
             convergeNeighbours();
         } finally {
@@ -475,10 +410,9 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Stops after the current work and drops what is queued. The kernel keeps forwarding, and refusing unknown senders. */
     @Override
     public void close() {
-        thread.shutdownNow();
         try {
-            if (thread.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                guarded("sender filter", this::replaceSenderFilter);
+            if (scheduler.stop()) {
+                scheduler.guarded("sender filter", this::replaceSenderFilter);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

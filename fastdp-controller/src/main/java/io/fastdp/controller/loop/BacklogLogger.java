@@ -1,6 +1,6 @@
 package io.fastdp.controller.loop;
 
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Periodically logs how many events wait for the agent's main loop, unless nothing has changed. It logs at debug level;
  * such lines are recorded for {@code fastdp events} even if they are not printed.
  */
-public final class BacklogLogger implements KernelProgrammer.KernelWork {
+public final class BacklogLogger implements KernelScheduler.KernelWork {
     public static final Duration INTERVAL = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(BacklogLogger.class);

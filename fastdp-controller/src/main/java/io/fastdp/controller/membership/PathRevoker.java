@@ -22,7 +22,7 @@ public record PathRevoker(Supplier<ForwardingState> state, EventSink events, Ker
 
     /** Keeps revoking the paths of peers that are declared gone, unless the mesh still reaches them. */
     public void watch(Supplier<Set<PeerName>> gone) {
-        programmer.every(INTERVAL, "departed peers", () -> {
+        programmer.scheduler().every(INTERVAL, "departed peers", () -> {
             ForwardingState now = state.get();
             Set<PeerName> held =
                     Sets.intersection(gone.get(), now.held().byName().keySet());

@@ -7,7 +7,7 @@ import io.fastdp.controller.attach.PortHooks;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.gateway.HostGateway;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.feature.flag.Flag;
 import io.fastdp.feature.flag.FlagException;
 import io.fastdp.feature.flag.FlagReader;
@@ -76,7 +76,7 @@ public interface Feature<C extends Record, S> extends FeatureStatus<S> {
     record Adoption(
             Mesh mesh,
             Supplier<ForwardingState> state,
-            KernelProgrammer programmer,
+            KernelScheduler scheduler,
             AttachedContainers attached,
             HostGateway gateway,
             List<Attachment> found) {}

@@ -8,6 +8,7 @@ import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.membership.PathRevoker;
 import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.diagnostics.rpc.PeerRpc;
@@ -50,7 +51,7 @@ public interface Node {
     interface Host {
         BridgeState bridge();
 
-        /** Once the agent has started, only the tasks of the {@link Node#programmer()} may use this socket. */
+        /** Once the agent has started, only the tasks of the {@link Node#scheduler()} may use this socket. */
         RouteNetlink route();
 
         AttachedContainers attached();
@@ -76,8 +77,13 @@ public interface Node {
 
     Host host();
 
-    /** Runs tasks on the thread that programs the kernel. */
+    /** Writes the forwarding state to the kernel. */
     KernelProgrammer programmer();
+
+    /** Runs tasks on the thread that programs the kernel. */
+    default KernelScheduler scheduler() {
+        return programmer().scheduler();
+    }
 
     /** Returns empty if address allocation is off. */
     Optional<AllocatorService> allocator();

@@ -156,7 +156,7 @@ public final class GuestFeature implements Feature<GuestFeature.Settings, GuestR
             GuestPorts ports = context.parts().add(new GuestPorts(node));
             GuestMtuWatch mtus = context.parts().add(new GuestMtuWatch(node, context.problems()));
             started.set(ports);
-            core.programmer().every(INTERVAL, "ports of guests", () -> {
+            core.scheduler().every(INTERVAL, "ports of guests", () -> {
                 moves.update(node.state().get().endpoints(), Instant.now()).stream()
                         .filter(move -> move.to().equals(context.self()))
                         .forEach(
@@ -166,7 +166,7 @@ public final class GuestFeature implements Feature<GuestFeature.Settings, GuestR
                     core.network().gossip().setInherited(inherited);
                 }
             });
-            core.programmer()
+            core.scheduler()
                     .every(MTU_INTERVAL, "MTU of guests", () -> mtus.check(ports.guests(), host.containerMtu()));
         }
 

@@ -15,7 +15,7 @@ import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.gateway.HostGateway;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.state.BootId;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.guard.GuardStatus.State;
@@ -103,12 +103,12 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     /**
      * The parts of the running agent that the guard uses.
      *
-     * @param programmer runs the guard's periodic work
+     * @param scheduler runs the guard's periodic work
      */
     public record Agent(
             Mesh mesh,
             Supplier<ForwardingState> state,
-            KernelProgrammer programmer,
+            KernelScheduler scheduler,
             AttachedContainers attached,
             HostGateway gateway) {}
 
@@ -173,7 +173,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     /** Schedules the periodic work. Call this after {@link #start}, once the containers are adopted. */
     public void startAudit() {
         Agent parts = Objects.requireNonNull(agent);
-        parts.programmer().every(AUDIT_INTERVAL, "source guard audit", () -> audit(parts));
+        parts.scheduler().every(AUDIT_INTERVAL, "source guard audit", () -> audit(parts));
     }
 
     public GuardStatus status() {
@@ -274,7 +274,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     private void queueRefresh() {
         Agent parts = agent;
         if (parts != null && refreshQueued.compareAndSet(false, true)) {
-            parts.programmer().run("source guard", () -> {
+            parts.scheduler().run("source guard", () -> {
                 refreshQueued.set(false);
                 refresh(parts);
                 // Both the size of the file and the rate of changes grow with the number of nodes.

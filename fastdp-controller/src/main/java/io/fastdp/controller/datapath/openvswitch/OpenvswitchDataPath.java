@@ -25,7 +25,7 @@ import io.fastdp.controller.forwarding.plan.IncrementalFlowPlanner;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.kernel.ReachableEndpoints;
 import io.fastdp.controller.neighbour.PeerPorts;
@@ -182,8 +182,8 @@ public final class OpenvswitchDataPath implements DataPath {
     }
 
     @Override
-    public void openVxlanPort(int udpPort, KernelProgrammer programmer) {
-        programmer.run("vxlan vport " + udpPort, () -> {
+    public void openVxlanPort(int udpPort, KernelScheduler scheduler) {
+        scheduler.run("vxlan vport " + udpPort, () -> {
             try {
                 events.post(new AgentEvent.VxlanVportOpened(udpPort, vports.ensureVxlan(udpPort)));
             } catch (BridgeException e) {
@@ -193,8 +193,8 @@ public final class OpenvswitchDataPath implements DataPath {
     }
 
     @Override
-    public void closeVxlanPort(int udpPort, KernelProgrammer programmer) {
-        programmer.run("vxlan vport " + udpPort, () -> {
+    public void closeVxlanPort(int udpPort, KernelScheduler scheduler) {
+        scheduler.run("vxlan vport " + udpPort, () -> {
             try (RouteNetlink route = RouteNetlink.open(kernel)) {
                 new VxlanVports(route, odp, datapath.index(), claim.receivers()).remove(udpPort);
             }
@@ -202,8 +202,8 @@ public final class OpenvswitchDataPath implements DataPath {
     }
 
     @Override
-    public void restoreBridgePort(KernelProgrammer programmer) {
-        programmer.run("vport to the bridge", () -> {
+    public void restoreBridgePort(KernelScheduler scheduler) {
+        scheduler.run("vport to the bridge", () -> {
             try {
                 events.post(new AgentEvent.BridgeVportOpened(vports.ensureNetdev(DeviceNames.DATAPATH_PORT)));
                 problems.resolve("bridge vport");
@@ -214,8 +214,8 @@ public final class OpenvswitchDataPath implements DataPath {
     }
 
     @Override
-    public void restoreSleevePort(KernelProgrammer programmer) {
-        programmer.run("vport to the sleeve thread", () -> {
+    public void restoreSleevePort(KernelScheduler scheduler) {
+        scheduler.run("vport to the sleeve thread", () -> {
             try {
                 events.post(new AgentEvent.SleeveVportOpened(vports.ensureNetdev(DeviceNames.SLEEVE_PORT)));
                 problems.resolve("sleeve vport");

@@ -26,7 +26,7 @@ import io.fastdp.controller.device.SkipReason.Code;
 import io.fastdp.controller.device.VethPair;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.netlink.NetlinkException;
@@ -253,9 +253,9 @@ public final class DataPathSelector {
     }
 
     /** Polls for the openvswitch module if it was missing, and runs {@code restart} when it appears. */
-    public void restartWhenModuleAppears(BridgeState devices, KernelProgrammer programmer, Runnable restart) {
+    public void restartWhenModuleAppears(BridgeState devices, KernelScheduler scheduler, Runnable restart) {
         if (devices.awaitsOpenvswitch()) {
-            programmer.every(
+            scheduler.every(
                     OpenvswitchModuleWatch.INTERVAL, "openvswitch", new OpenvswitchModuleWatch(kernel, restart));
         }
     }

@@ -1,6 +1,6 @@
 package io.fastdp.controller.datapath.selection;
 
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.odp.OdpClient;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * it can switch to openvswitch. {@link DataPathSelector} makes the same check when the agent starts, so a restart
  * happens only if the kernel has changed since then.
  */
-record OpenvswitchModuleWatch(NetlinkKernel kernel, Runnable restart) implements KernelProgrammer.KernelWork {
+record OpenvswitchModuleWatch(NetlinkKernel kernel, Runnable restart) implements KernelScheduler.KernelWork {
     /** Each check makes the kernel run modprobe. */
     static final Duration INTERVAL = Duration.ofSeconds(30);
 

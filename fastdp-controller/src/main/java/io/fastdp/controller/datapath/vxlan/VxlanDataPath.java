@@ -15,7 +15,7 @@ import io.fastdp.controller.forwarding.plan.SplitHorizon;
 import io.fastdp.controller.forwarding.plan.TunnelPlan;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
-import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.kernel.ReachableEndpoints;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.netlink.NetlinkException;
@@ -122,7 +122,7 @@ public final class VxlanDataPath implements DataPath {
 
     /** Each device has its own UDP port, so nothing needs to be opened. */
     @Override
-    public void openVxlanPort(int udpPort, KernelProgrammer programmer) {
+    public void openVxlanPort(int udpPort, KernelScheduler scheduler) {
         events.post(new AgentEvent.VxlanVportOpened(udpPort, new VportNumber(udpPort)));
     }
 }

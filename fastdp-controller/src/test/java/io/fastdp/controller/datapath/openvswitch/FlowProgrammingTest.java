@@ -14,6 +14,7 @@ import io.fastdp.controller.forwarding.plan.FlowPlan;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
 import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.kernel.ReachableEndpoints;
@@ -393,7 +394,7 @@ class FlowProgrammingTest {
     void ofSeveralWaitingPlansOnlyTheNewestIsApplied() throws Exception {
         KernelProgrammer programmer = started();
         CountDownLatch gate = new CountDownLatch(1);
-        programmer.run("wait", gate::await);
+        programmer.scheduler().run("wait", gate::await);
         for (int i = 1; i < 50; i++) {
             programmer.want(kernelPlan(plan(to(i, OUT))));
         }
@@ -435,10 +436,12 @@ class FlowProgrammingTest {
         KernelProgrammer programmer = started();
         CountDownLatch gate = new CountDownLatch(1);
         List<Integer> sent = new ArrayList<>();
-        programmer.run("wait", gate::await);
+        programmer.scheduler().run("wait", gate::await);
         programmer.send(new byte[14], List.of(OUT));
         programmer.send(new byte[14], List.of(OUT));
-        programmer.run("between", () -> sent.add(kernel.takeExecutions().size()));
+        programmer
+                .scheduler()
+                .run("between", () -> sent.add(kernel.takeExecutions().size()));
         programmer.send(new byte[14], List.of(OUT));
         gate.countDown();
 
@@ -452,7 +455,7 @@ class FlowProgrammingTest {
         KernelProgrammer programmer = started();
         CountDownLatch gate = new CountDownLatch(1);
         List<Integer> sent = new ArrayList<>();
-        programmer.run("wait", gate::await);
+        programmer.scheduler().run("wait", gate::await);
 
         programmer.send(new byte[14], List.of(OUT));
         programmer.afterFrames(() -> sent.add(kernel.takeExecutions().size()));
@@ -467,10 +470,10 @@ class FlowProgrammingTest {
     void aSlowKernelDropsForwardedFramesButNoHeartbeats() throws Exception {
         KernelProgrammer programmer = started();
         CountDownLatch answer = new CountDownLatch(1);
-        programmer.run("slow", answer::await);
+        programmer.scheduler().run("slow", answer::await);
         for (int i = 0; i < 200; i++) {
             programmer.forward(new byte[60_000], List.of(OUT));
-            programmer.run("other work", () -> {});
+            programmer.scheduler().run("other work", () -> {});
         }
         programmer.send(new byte[14], List.of(BACK));
         answer.countDown();
@@ -492,7 +495,7 @@ class FlowProgrammingTest {
     @Test
     void failedWorkIsCountedAndLaterWorkIsDone() throws Exception {
         KernelProgrammer programmer = started();
-        programmer.run("broken", () -> {
+        programmer.scheduler().run("broken", () -> {
             throw new IllegalStateException("on purpose");
         });
 
@@ -508,7 +511,7 @@ class FlowProgrammingTest {
         AtomicBoolean broken = new AtomicBoolean(true);
         BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
 
-        programmer.every(Duration.ofMillis(5), "devices", () -> {
+        programmer.scheduler().every(Duration.ofMillis(5), "devices", () -> {
             seen.add(programmer.problems().all().stream().map(Problem::text).toList());
             if (broken.get()) {
                 throw new IllegalStateException("on purpose");
@@ -595,10 +598,10 @@ class FlowProgrammingTest {
     }
 
     /** Runs work on the programmer's thread after all that waits, and waits for its end. */
-    private static void run(KernelProgrammer programmer, KernelProgrammer.KernelWork work) throws InterruptedException {
+    private static void run(KernelProgrammer programmer, KernelScheduler.KernelWork work) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
-        programmer.run("test", work);
-        programmer.run("end", done::countDown);
+        programmer.scheduler().run("test", work);
+        programmer.scheduler().run("end", done::countDown);
         assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
     }
 

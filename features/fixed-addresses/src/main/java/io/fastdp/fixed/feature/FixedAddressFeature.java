@@ -202,12 +202,12 @@ public final class FixedAddressFeature implements Feature<FixedRange, FixedStatu
         @Override
         public Optional<Instance<FixedStatus>> start(Node node) {
             if (running.flatMap(Running::gateway).isEmpty()) {
-                node.programmer().run(ReservationAssembly.GATEWAY, () -> AgentTable.GATEWAY.remove(context.kernel()));
+                node.scheduler().run(ReservationAssembly.GATEWAY, () -> AgentTable.GATEWAY.remove(context.kernel()));
             }
             if (running.isPresent() && settings.isRouted()) {
                 route(node);
             } else {
-                node.programmer().run(ROUTED, () -> AgentTable.ROUTED_RANGE.remove(context.kernel()));
+                node.scheduler().run(ROUTED, () -> AgentTable.ROUTED_RANGE.remove(context.kernel()));
             }
             return running.map(it -> it);
         }
@@ -221,7 +221,7 @@ public final class FixedAddressFeature implements Feature<FixedRange, FixedStatu
                             settings.range().orElseThrow(),
                             node.host().attached().lastPublished()));
             node.host().attached().follow(routed);
-            node.programmer()
+            node.scheduler()
                     .every(
                             AUDIT_INTERVAL,
                             ROUTED,

@@ -56,7 +56,7 @@ record ReservationAssembly(ReservationTable table, GossipChannel channel, Option
                 && node.host().bridge().routerPort().isPresent()) {
             gateway = Optional.of(context.parts().add(new SharedGateway(context.kernel(), host, table)));
         }
-        gateway.ifPresent(it -> node.programmer().every(AUDIT_INTERVAL, GATEWAY, it::reconcile));
+        gateway.ifPresent(it -> node.scheduler().every(AUDIT_INTERVAL, GATEWAY, it::reconcile));
         return new ReservationAssembly(table, node.network().mesh().channel(ReservationTable.CHANNEL, table), gateway);
     }
 }

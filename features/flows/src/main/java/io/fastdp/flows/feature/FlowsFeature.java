@@ -98,7 +98,7 @@ public final class FlowsFeature implements Feature<FlowsFeature.Settings, FlowHi
             rpc.register(FlowRpc.KIND, (requester, request) -> {
                 throw new IOException(FlowRpc.OFF);
             });
-            node.programmer().run("connection counters", () -> AgentTable.FLOWS.remove(context.kernel()));
+            node.scheduler().run("connection counters", () -> AgentTable.FLOWS.remove(context.kernel()));
             return Optional.empty();
         }
         LaunchConfig config = context.config();
