@@ -1,7 +1,8 @@
 package io.fastdp.agent.feature;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.Json;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.Sections;
@@ -33,9 +34,9 @@ public record FeatureSnapshot<S>(Feature<?, S> feature, S snapshot, AgentStatus 
     }
 
     /** Returns the members that the features add to {@code GET /ip}. */
-    public static JsonObject addressListing(AgentStatus status) {
-        JsonObject members = new JsonObject();
-        all(status).forEach(each -> each.addressListing().forEach(members::with));
+    public static ObjectNode addressListing(AgentStatus status) {
+        ObjectNode members = Json.object();
+        all(status).forEach(each -> each.addressListing().forEach(members::putPOJO));
         return members;
     }
 

@@ -1,10 +1,11 @@
 package io.fastdp.agent.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Futures;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.dns.DnsService;
@@ -73,15 +74,15 @@ final class DnsHandler {
      */
     private static ApiResponse list(DnsService names, ApiRequest request) {
         if (request.acceptsJson()) {
-            List<JsonObject> all = Lists.transform(
+            List<ObjectNode> all = Lists.transform(
                     names.table().all(),
-                    each -> new JsonObject()
-                            .with("ContainerID", each.container())
-                            .with("Origin", each.origin().value())
-                            .with("Addr", Integer.toUnsignedLong(InetAddresses.coerceToInteger(each.address())))
-                            .with("Hostname", each.hostname())
-                            .with("Version", each.version())
-                            .with("Tombstone", each.tombstone()));
+                    each -> Json.object()
+                            .put("ContainerID", each.container())
+                            .put("Origin", each.origin().value())
+                            .put("Addr", Integer.toUnsignedLong(InetAddresses.coerceToInteger(each.address())))
+                            .put("Hostname", each.hostname())
+                            .put("Version", each.version())
+                            .put("Tombstone", each.tombstone()));
             return ApiResponse.inParts(200, "application/json", JsonWriter.goIndentedChunks(all));
         }
         return request.first("fqdn")

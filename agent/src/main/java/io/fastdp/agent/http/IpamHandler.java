@@ -2,7 +2,8 @@ package io.fastdp.agent.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fastdp.base.json.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
@@ -65,7 +66,7 @@ final class IpamHandler {
 
     /** @param fixed supplies the list's members for the fixed range */
     static CompletionStage<ApiResponse> answer(
-            AddressControl addresses, ApiRequest request, Supplier<JsonObject> fixed) {
+            AddressControl addresses, ApiRequest request, Supplier<ObjectNode> fixed) {
         if (request.crossOrigin() && !request.reads()) {
             return completedFuture(ApiResponse.refusedToWebPages());
         }
@@ -83,7 +84,7 @@ final class IpamHandler {
     }
 
     private static CompletionStage<ApiResponse> ip(
-            AddressControl addresses, ApiRequest request, List<String> parts, Supplier<JsonObject> fixed) {
+            AddressControl addresses, ApiRequest request, List<String> parts, Supplier<ObjectNode> fixed) {
         return switch (parts.size()) {
             case ID -> request.reads() ? list(addresses, fixed.get()) : wrongMethod();
             case ADDRESS -> container(addresses, request, parts.get(ID));
@@ -159,7 +160,7 @@ final class IpamHandler {
                 answer -> noContent(answer, "Unable to free: "));
     }
 
-    private static CompletionStage<ApiResponse> list(AddressControl addresses, JsonObject fixed) {
+    private static CompletionStage<ApiResponse> list(AddressControl addresses, ObjectNode fixed) {
         return submit(addresses, n -> new AllocatorEvent.ListPart(n, ""), reply -> listing(addresses, reply, fixed));
     }
 
@@ -215,12 +216,13 @@ final class IpamHandler {
                 : failed(reply, "");
     }
 
-    private static ApiResponse listing(AddressControl addresses, AllocatorReply reply, JsonObject fixed) {
+    private static ApiResponse listing(AddressControl addresses, AllocatorReply reply, ObjectNode fixed) {
         if (!(reply instanceof AllocatorReply.Listing listing)) {
             return failed(reply, "");
         }
 
-        String all = JsonWriter.goCompact(fixed.withListOrNull("owned", owned(listing.owned())));
+        List<ObjectNode> first = owned(listing.owned());
+        String all = JsonWriter.goCompact(fixed.putPOJO("owned", first.isEmpty() ? Json.NULL : first));
         return listing.next()
                 .map(next -> new ApiResponse(
                         200, ApiResponse.JSON, withoutSuffix(all, "]}"), Optional.of(() -> more(addresses, next))))
@@ -245,11 +247,11 @@ final class IpamHandler {
         return json.substring(0, json.length() - end.length());
     }
 
-    private static List<JsonObject> owned(Map<String, List<Cidr>> listed) {
-        List<JsonObject> owned = new ArrayList<>();
-        listed.forEach((id, addresses) -> owned.add(new JsonObject()
-                .with("containerid", id)
-                .with("addrs", addresses.stream().map(Cidr::toString).toList())));
+    private static List<ObjectNode> owned(Map<String, List<Cidr>> listed) {
+        List<ObjectNode> owned = new ArrayList<>();
+        listed.forEach((id, addresses) -> owned.add(Json.object()
+                .put("containerid", id)
+                .putPOJO("addrs", addresses.stream().map(Cidr::toString).toList())));
         return owned;
     }
 

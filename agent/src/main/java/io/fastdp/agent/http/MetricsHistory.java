@@ -1,7 +1,7 @@
 package io.fastdp.agent.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.base.json.Json;
-import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,21 +94,21 @@ final class MetricsHistory {
     }
 
     /** Columns of the same length, oldest first. */
-    synchronized JsonObject fields() {
-        JsonObject fields = new JsonObject()
-                .with("period", PERIOD.toSeconds() * periodsPerSample)
-                .with("time", column(Sample::second))
-                .with("fastdp", column(Sample::fastdp))
-                .with("sleeve", column(Sample::sleeve))
-                .with("broken", column(Sample::broken))
-                .with("blocked", column(sample -> rounded(sample.blocked())))
-                .with("lost", column(sample -> rounded(sample.lost())))
-                .with("processor", column(sample -> rounded(sample.cpuPercent())));
+    synchronized ObjectNode fields() {
+        ObjectNode fields = Json.object()
+                .put("period", PERIOD.toSeconds() * periodsPerSample)
+                .putPOJO("time", column(Sample::second))
+                .putPOJO("fastdp", column(Sample::fastdp))
+                .putPOJO("sleeve", column(Sample::sleeve))
+                .putPOJO("broken", column(Sample::broken))
+                .putPOJO("blocked", column(sample -> rounded(sample.blocked())))
+                .putPOJO("lost", column(sample -> rounded(sample.lost())))
+                .putPOJO("processor", column(sample -> rounded(sample.cpuPercent())));
         samples.stream()
                 .flatMap(sample -> sample.octetsPerSecond().keySet().stream())
                 .distinct()
                 .sorted()
-                .forEach(name -> fields.with(
+                .forEach(name -> fields.putPOJO(
                         name,
                         column(sample -> Objects.requireNonNullElse(
                                 sample.octetsPerSecond().get(name), Json.NULL))));

@@ -1,9 +1,10 @@
 package io.fastdp.agent.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ProblemCollector;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.report.ConnectionReport;
@@ -30,38 +31,38 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
     private static final int PORTS = 10;
 
     /** @param hang present if the agent is hung and must be restarted */
-    JsonObject all(Optional<String> hang, Instant now) {
+    ObjectNode all(Optional<String> hang, Instant now) {
         RouterReport.Settings settings = status.router().settings();
-        JsonObject all = new JsonObject()
-                .with("time", now.getEpochSecond())
-                .with("version", status.version())
-                .with("name", settings.name())
-                .with("nickname", settings.nickName())
-                .with("ready", status.ready())
-                .with("encryption", settings.encryption().orElseThrow())
-                .with("problems", problems(hang))
-                .with("doctor", findings.fields(this::since))
-                .with("nodes", new WebPageNodeTable(status, history).all())
-                .with("attempts", attempts())
-                .with("history", history.fields());
+        ObjectNode all = Json.object()
+                .put("time", now.getEpochSecond())
+                .put("version", status.version())
+                .put("name", settings.name())
+                .put("nickname", settings.nickName())
+                .put("ready", status.ready())
+                .put("encryption", settings.encryption().orElseThrow())
+                .putPOJO("problems", problems(hang))
+                .putPOJO("doctor", findings.fields(this::since))
+                .putPOJO("nodes", new WebPageNodeTable(status, history).all())
+                .putPOJO("attempts", attempts())
+                .putPOJO("history", history.fields());
         status.router()
                 .podMtu()
-                .ifPresent(pod -> all.with(
-                        "podMtu", new JsonObject().with("mtu", pod.mtu()).with("why", pod.reason())));
-        status.host().rules().ifPresent(rules -> all.with("rules", rules.toString()));
-        status.dataPath().fallbackDescription().ifPresent(type -> all.with("bridgeType", type));
-        FeatureSnapshot.all(status).forEach(feature -> feature.webPage().forEach(all::with));
-        status.host().ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
+                .ifPresent(pod -> all.putPOJO(
+                        "podMtu", Json.object().put("mtu", pod.mtu()).put("why", pod.reason())));
+        status.host().rules().ifPresent(rules -> all.put("rules", rules.toString()));
+        status.dataPath().fallbackDescription().ifPresent(type -> all.put("bridgeType", type));
+        FeatureSnapshot.all(status).forEach(feature -> feature.webPage().forEach(all::putPOJO));
+        status.host().ipam().ifPresent(ipam -> all.putPOJO("addresses", addresses(ipam)));
 
         status.feature(DockerStatus.class)
-                .ifPresent(docker -> all.with("networks", new WebPageNetworks(status, docker).all()));
-        status.policies().ifPresent(policies -> all.with("policies", policies(policies)));
+                .ifPresent(docker -> all.putPOJO("networks", new WebPageNetworks(status, docker).all()));
+        status.policies().ifPresent(policies -> all.putPOJO("policies", policies(policies)));
         return all;
     }
 
     /** The agent's problems that the doctor's findings do not already cover. */
-    private List<JsonObject> problems(Optional<String> hang) {
-        List<JsonObject> problems = new ArrayList<>();
+    private List<ObjectNode> problems(Optional<String> hang) {
+        List<ObjectNode> problems = new ArrayList<>();
         hang.ifPresent(why -> problems.add(line("critical", "the agent hangs: " + why, Optional.empty())));
         if (!status.health().started()) {
             problems.add(line("problem", "the agent is still starting", Optional.empty()));
@@ -76,9 +77,9 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
         return problems;
     }
 
-    private static JsonObject line(String severity, String text, Optional<Instant> since) {
-        JsonObject line = new JsonObject().with("severity", severity).with("what", text);
-        since.ifPresent(time -> line.with("since", time.getEpochSecond()));
+    private static ObjectNode line(String severity, String text, Optional<Instant> since) {
+        ObjectNode line = Json.object().put("severity", severity).put("what", text);
+        since.ifPresent(time -> line.put("since", time.getEpochSecond()));
         return line;
     }
 
@@ -103,7 +104,7 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
     }
 
     /** The connection attempts that have reached no peer. */
-    private List<JsonObject> attempts() {
+    private List<ObjectNode> attempts() {
         List<ConnectionReport> attempts = status.router().connections().stream()
                 .filter(connection -> connection.attributes().isEmpty())
                 .filter(connection -> !connection.isHarmless())
@@ -121,53 +122,52 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
                 .toList();
     }
 
-    private JsonObject attempt(ConnectionReport connection) {
-        JsonObject fields = new JsonObject()
-                .with("address", connection.address())
-                .with("state", connection.state().text())
-                .with("info", connection.summary());
-        history.since(MetricsSample.stateKey(connection))
-                .ifPresent(time -> fields.with("since", time.getEpochSecond()));
+    private ObjectNode attempt(ConnectionReport connection) {
+        ObjectNode fields = Json.object()
+                .put("address", connection.address())
+                .put("state", connection.state().text())
+                .put("info", connection.summary());
+        history.since(MetricsSample.stateKey(connection)).ifPresent(time -> fields.put("since", time.getEpochSecond()));
         return fields;
     }
 
-    private static JsonObject addresses(AllocatorStatus ipam) {
-        return new JsonObject()
-                .with("summary", ipam.summary())
-                .with("range", ipam.range().toString())
-                .with("subnet", ipam.defaultSubnet().toString())
-                .with("size", ipam.rangeSize())
-                .with("used", ipam.active())
-                .with("waiting", ipam.pendingAllocates().size());
+    private static ObjectNode addresses(AllocatorStatus ipam) {
+        return Json.object()
+                .put("summary", ipam.summary())
+                .put("range", ipam.range().toString())
+                .put("subnet", ipam.defaultSubnet().toString())
+                .put("size", ipam.rangeSize())
+                .put("used", ipam.active())
+                .put("waiting", ipam.pendingAllocates().size());
     }
 
-    private static JsonObject policies(PolicyStatus policies) {
+    private static ObjectNode policies(PolicyStatus policies) {
         PolicyStatus.Counts counts = policies.counts();
-        return new JsonObject()
-                .with("summary", policies.described())
-                .with("all", policies.policies())
-                .with("isolating", policies.isolating())
-                .with("mistakes", policies.errors())
-                .with(
+        return Json.object()
+                .put("summary", policies.described())
+                .put("all", policies.policies())
+                .put("isolating", policies.isolating())
+                .putPOJO("mistakes", policies.errors())
+                .putPOJO(
                         "dropped",
                         counts.dropped().entrySet().stream()
                                 .filter(entry -> entry.getValue() > 0)
                                 .sorted(Map.Entry.<String, Long>comparingByValue()
                                         .reversed())
-                                .map(entry -> new JsonObject()
-                                        .with("reason", entry.getKey())
-                                        .with("packets", entry.getValue()))
+                                .map(entry -> Json.object()
+                                        .put("reason", entry.getKey())
+                                        .put("packets", entry.getValue()))
                                 .toList())
-                .with(
+                .putPOJO(
                         "blocked",
                         counts.blocked().entrySet().stream()
                                 .sorted(Map.Entry.<BlockedPort, Long>comparingByValue()
                                         .reversed())
                                 .limit(PORTS)
-                                .map(entry -> new JsonObject()
-                                        .with("protocol", entry.getKey().protocol())
-                                        .with("port", entry.getKey().port())
-                                        .with("connections", entry.getValue()))
+                                .map(entry -> Json.object()
+                                        .put("protocol", entry.getKey().protocol())
+                                        .put("port", entry.getKey().port())
+                                        .put("connections", entry.getValue()))
                                 .toList());
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.agent.http;
 
-import io.fastdp.base.json.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.NodeFindings;
@@ -145,11 +146,11 @@ public final class WebPageFindings {
      *
      * @param since tells when a finding began, if the agent knows
      */
-    synchronized JsonObject fields(Function<Finding, Optional<Instant>> since) {
-        JsonObject fields = new JsonObject().with("looking", running);
-        last.ifPresent(result -> fields.with("time", result.at().getEpochSecond())
-                .with("unseen", result.seen().unseen())
-                .with(
+    synchronized ObjectNode fields(Function<Finding, Optional<Instant>> since) {
+        ObjectNode fields = Json.object().put("looking", running);
+        last.ifPresent(result -> fields.put("time", result.at().getEpochSecond())
+                .putPOJO("unseen", result.seen().unseen())
+                .putPOJO(
                         "findings",
                         result.seen().findings().stream()
                                 .map(finding -> fields(finding, finding.since().or(() -> since.apply(finding))))
@@ -157,20 +158,20 @@ public final class WebPageFindings {
         return fields;
     }
 
-    private JsonObject fields(Finding finding, Optional<Instant> since) {
-        JsonObject fields = new JsonObject()
-                .with("severity", finding.severity().name().toLowerCase(Locale.ROOT))
-                .with("what", finding.what())
-                .with("toDo", finding.toDo())
-                .with(
+    private ObjectNode fields(Finding finding, Optional<Instant> since) {
+        ObjectNode fields = Json.object()
+                .put("severity", finding.severity().name().toLowerCase(Locale.ROOT))
+                .put("what", finding.what())
+                .put("toDo", finding.toDo())
+                .putPOJO(
                         "toDoParts",
                         Advice.parse(finding.advice()).parts().stream()
-                                .map(part -> new JsonObject().with(part.isCommand() ? "command" : "text", part.text()))
+                                .map(part -> Json.object().put(part.isCommand() ? "command" : "text", part.text()))
                                 .toList())
-                .with("evidence", finding.evidence());
+                .putPOJO("evidence", finding.evidence());
         since.ifPresentOrElse(
-                time -> fields.with("since", time.getEpochSecond()),
-                () -> firstSeen.of(finding.key()).ifPresent(time -> fields.with("seen", time.getEpochSecond())));
+                time -> fields.put("since", time.getEpochSecond()),
+                () -> firstSeen.of(finding.key()).ifPresent(time -> fields.put("seen", time.getEpochSecond())));
         return fields;
     }
 }

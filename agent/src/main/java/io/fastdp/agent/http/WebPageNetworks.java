@@ -1,9 +1,10 @@
 package io.fastdp.agent.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.Json;
 import io.fastdp.diagnostics.lookup.DockerContainers;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.dns.NameEntry;
@@ -28,7 +29,7 @@ record WebPageNetworks(AgentStatus status, DockerStatus docker) {
                     (NameEntry each) -> Ipv4.toLong(each.address()))
             .thenComparing(NameEntry::container);
 
-    List<JsonObject> all() {
+    List<ObjectNode> all() {
         List<Cidr> smallestFirst = docker.networks().stream()
                 .map(DockerStatus.Network::subnet)
                 .sorted(Comparator.comparingLong(Cidr::size))
@@ -46,17 +47,17 @@ record WebPageNetworks(AgentStatus status, DockerStatus docker) {
                 .toList();
     }
 
-    private JsonObject network(DockerStatus.Network network, List<NameEntry> entries) {
+    private ObjectNode network(DockerStatus.Network network, List<NameEntry> entries) {
         Map<NameEntry, List<NameEntry>> containers = new TreeMap<>(BY_CONTAINER);
         entries.forEach(entry ->
                 containers.computeIfAbsent(entry, first -> new ArrayList<>()).add(entry));
-        JsonObject fields = new JsonObject()
-                .with("name", network.name())
-                .with("subnet", network.subnet().toString())
-                .with("isolated", network.isolated());
+        ObjectNode fields = Json.object()
+                .put("name", network.name())
+                .put("subnet", network.subnet().toString())
+                .put("isolated", network.isolated());
         status.names()
-                .ifPresent(dns -> fields.with("total", containers.size())
-                        .with(
+                .ifPresent(dns -> fields.put("total", containers.size())
+                        .putPOJO(
                                 "containers",
                                 containers.values().stream()
                                         .limit(MAX_LISTED)
@@ -65,7 +66,7 @@ record WebPageNetworks(AgentStatus status, DockerStatus docker) {
         return fields;
     }
 
-    private JsonObject container(List<NameEntry> entries, String domain) {
+    private ObjectNode container(List<NameEntry> entries, String domain) {
         NameEntry first = entries.get(0);
         // Docker makes the short id a container's host name, which says nothing to people.
         String shortId = first.container().substring(0, DockerContainers.SHORT_ID);
@@ -74,10 +75,10 @@ record WebPageNetworks(AgentStatus status, DockerStatus docker) {
                 .filter(name -> !name.equals(shortId))
                 .toList();
         String peer = first.origin().toString();
-        return new JsonObject()
-                .with("names", names.isEmpty() ? List.of(shortId) : names)
-                .with("address", first.address().getHostAddress())
-                .with(
+        return Json.object()
+                .putPOJO("names", names.isEmpty() ? List.of(shortId) : names)
+                .put("address", first.address().getHostAddress())
+                .putPOJO(
                         "node",
                         status.router().peers().stream()
                                 .filter(each -> each.name().equals(peer))

@@ -1,8 +1,9 @@
 package io.fastdp.agent.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.Json;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.PeerReport;
@@ -90,8 +91,8 @@ final class WebPageNodeTable {
     }
 
     /** All nodes, including held peers and departed peers that still own addresses. */
-    List<JsonObject> all() {
-        List<JsonObject> all = new ArrayList<>();
+    List<ObjectNode> all() {
+        List<ObjectNode> all = new ArrayList<>();
         status.router().peers().forEach(peer -> all.add(node(peer)));
         Set<String> gone = new HashSet<>(addresses.keySet());
         gone.addAll(held.keySet());
@@ -100,22 +101,22 @@ final class WebPageNodeTable {
         return all;
     }
 
-    private JsonObject node(PeerReport peer) {
-        JsonObject fields = new JsonObject().with("name", peer.name()).with("nickname", peer.nickName());
+    private ObjectNode node(PeerReport peer) {
+        ObjectNode fields = Json.object().put("name", peer.name()).put("nickname", peer.nickName());
         String self = status.router().name();
         if (peer.name().equals(self)) {
-            fields.with("way", "self");
+            fields.put("way", "self");
         } else {
             connection(peer.name())
                     .ifPresentOrElse(connection -> neighbour(fields, connection), () -> relayed(fields, peer));
             nat.flatMap(report -> report.waitingFor(peer.name()))
-                    .ifPresent(node -> fields.with("noTunnel", node.reason()));
+                    .ifPresent(node -> fields.put("noTunnel", node.reason()));
         }
         Neighbours to = neighbours(peer.name());
         List<String> missing = missing(peer);
-        fields.with("connected", to.count()).with("missing", missing.size());
+        fields.put("connected", to.count()).put("missing", missing.size());
         if (!missing.isEmpty()) {
-            fields.with("missingNames", missing.subList(0, Math.min(SHOWN, missing.size())));
+            fields.putPOJO("missingNames", missing.subList(0, Math.min(SHOWN, missing.size())));
         }
         return withAddresses(fields, peer.name());
     }
@@ -146,44 +147,43 @@ final class WebPageNodeTable {
                 .findFirst();
     }
 
-    private void neighbour(JsonObject fields, ConnectionReport connection) {
-        fields.with("way", MetricsSample.overlayOrState(connection)).with("address", connection.address());
+    private void neighbour(ObjectNode fields, ConnectionReport connection) {
+        fields.put("way", MetricsSample.overlayOrState(connection)).put("address", connection.address());
         connection.attributes().ifPresent(attributes -> {
-            attributes.encrypted().ifPresent(encrypted -> fields.with("encrypted", encrypted));
-            attributes.mtu().ifPresent(mtu -> fields.with("mtu", mtu));
-            attributes.reason().ifPresent(reason -> fields.with("reason", reason));
+            attributes.encrypted().ifPresent(encrypted -> fields.put("encrypted", encrypted));
+            attributes.mtu().ifPresent(mtu -> fields.put("mtu", mtu));
+            attributes.reason().ifPresent(reason -> fields.put("reason", reason));
         });
-        connection.fallback().ifPresent(kind -> fields.with("fallback", kind.label()));
-        connection.wireGuard().ifPresent(endpoint -> fields.with("wireguard", endpoint));
-        notes.apply(connection).forEach(note -> note.fields().forEach(fields::with));
-        history.since(MetricsSample.stateKey(connection))
-                .ifPresent(time -> fields.with("since", time.getEpochSecond()));
+        connection.fallback().ifPresent(kind -> fields.put("fallback", kind.label()));
+        connection.wireGuard().ifPresent(endpoint -> fields.put("wireguard", endpoint));
+        notes.apply(connection).forEach(note -> note.fields().forEach(fields::putPOJO));
+        history.since(MetricsSample.stateKey(connection)).ifPresent(time -> fields.put("since", time.getEpochSecond()));
     }
 
-    private void relayed(JsonObject fields, PeerReport peer) {
+    private void relayed(ObjectNode fields, PeerReport peer) {
         String via = routes.getOrDefault(peer.name(), "");
         PeerReport next = peers.get(via);
         if (next == null || via.equals(peer.name())) {
-            fields.with("way", "none");
+            fields.put("way", "none");
         } else {
-            fields.with("way", "relayed").with("via", shown(next));
+            fields.put("way", "relayed").put("via", shown(next));
         }
     }
 
-    private JsonObject gone(String name) {
+    private ObjectNode gone(String name) {
         HeldPeer kept = held.get(name);
-        JsonObject fields = new JsonObject()
-                .with("name", name)
-                .with("nickname", kept == null ? owners.getOrDefault(name, "") : kept.nickName())
-                .with("way", kept == null ? "gone" : "held");
+        ObjectNode fields = Json.object()
+                .put("name", name)
+                .put("nickname", kept == null ? owners.getOrDefault(name, "") : kept.nickName())
+                .put("way", kept == null ? "gone" : "held");
         if (kept != null) {
-            fields.with("address", kept.address()).with("left", kept.secondsLeft());
+            fields.put("address", kept.address()).put("left", kept.secondsLeft());
         }
         return withAddresses(fields, name);
     }
 
-    private JsonObject withAddresses(JsonObject fields, String name) {
-        return fields.with("addresses", addresses.getOrDefault(name, 0L));
+    private ObjectNode withAddresses(ObjectNode fields, String name) {
+        return fields.put("addresses", addresses.getOrDefault(name, 0L));
     }
 
     private static String shown(PeerReport peer) {

@@ -2,10 +2,11 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.StatusBuilder;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -94,7 +95,7 @@ class ApiRouterTest {
     void longTextIsMadePartByPartAndIsTheSame() {
         List<Integer> read = new ArrayList<>();
         List<Integer> rows = IntStream.range(0, 300_000).boxed().toList();
-        JsonObject table = new JsonObject().with("Rows", Lists.transform(rows, row -> read.add(row) ? row : 0));
+        ObjectNode table = Json.object().putPOJO("Rows", Lists.transform(rows, row -> read.add(row) ? row : 0));
 
         ApiResponse response = ApiResponse.inParts(200, "application/json", JsonWriter.goIndentedChunks(table));
 

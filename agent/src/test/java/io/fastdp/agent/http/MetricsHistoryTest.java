@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.POJONode;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import java.time.Duration;
@@ -74,7 +75,7 @@ class MetricsHistoryTest {
     }
 
     private List<Object> column(String name) {
-        return List.copyOf((List<?>) history.fields().value(name).orElseThrow());
+        return List.copyOf((List<?>) ((POJONode) history.fields().get(name)).getPojo());
     }
 
     private static MetricsSample moment(int second, long counter, Set<Problem.Key> lines) {

@@ -2,6 +2,8 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.POJONode;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.finding.Finding;
@@ -92,9 +94,12 @@ class WebPageFindingsTest {
 
         failing.refreshIfDue(HEALTHY);
 
-        assertThat(failing.fields(finding -> Optional.empty()).value("unseen"))
-                .contains(List.of("this node: java.lang.IllegalStateException: no netlink"));
-        assertThat(failing.fields(finding -> Optional.empty()).value("looking")).contains(false);
+        assertThat(JsonWriter.compact(
+                        failing.fields(finding -> Optional.empty()).get("unseen")))
+                .isEqualTo("[\"this node: java.lang.IllegalStateException: no netlink\"]");
+        assertThat(JsonWriter.compact(
+                        failing.fields(finding -> Optional.empty()).get("looking")))
+                .isEqualTo("false");
     }
 
     @Test
@@ -109,10 +114,9 @@ class WebPageFindingsTest {
         List<Integer> shown = new ArrayList<>();
         while (!seen.isEmpty()) {
             page.refreshIfDue(Set.of(UNCONNECTED));
-            shown.add(page.fields(finding -> Optional.empty())
-                    .value("findings")
-                    .map(all -> ((List<?>) all).size())
-                    .orElseThrow());
+            shown.add(((List<?>)
+                            ((POJONode) page.fields(finding -> Optional.empty()).get("findings")).getPojo())
+                    .size());
             now = now.plusSeconds(61);
         }
 

@@ -2,15 +2,16 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.StatusBuilder;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.report.PeerReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WebPageNodeTableTest {
-    private final List<JsonObject> rows = rows(
+    private final List<ObjectNode> rows = rows(
             peer("a", to("b", true), to("c", true), to("d", true)),
             peer("b", to("a", true), to("c", true), to("d", false)),
             peer("c"),
@@ -18,13 +19,13 @@ class WebPageNodeTableTest {
 
     @Test
     void connectionCountsOnceIfEitherEndReportsItAsEstablished() {
-        assertThat(rows).map(row -> row.value("connected").orElseThrow()).containsExactly(3, 2, 2, 1);
+        assertThat(rows).map(row -> row.get("connected").intValue()).containsExactly(3, 2, 2, 1);
     }
 
     @Test
     void missingConnectionIsShownAtTheEndThatHasFewer() {
-        assertThat(rows).map(row -> row.value("missing").orElseThrow()).containsExactly(0, 0, 0, 2);
-        assertThat(rows.get(3).value("missingNames")).contains(List.of("b", "c"));
+        assertThat(rows).map(row -> row.get("missing").intValue()).containsExactly(0, 0, 0, 2);
+        assertThat(JsonWriter.compact(rows.get(3).get("missingNames"))).isEqualTo("[\"b\",\"c\"]");
     }
 
     private static PeerReport peer(String name, PeerReport.Link... links) {
@@ -35,7 +36,7 @@ class WebPageNodeTableTest {
         return new PeerReport.Link(name, name, name + ":6783", true, established);
     }
 
-    private static List<JsonObject> rows(PeerReport... peers) {
+    private static List<ObjectNode> rows(PeerReport... peers) {
         AgentStatus status =
                 StatusBuilder.ready().named("a", "a").peers(List.of(peers)).build();
         return new WebPageNodeTable(status, new MetricsHistory()).all();

@@ -25,6 +25,7 @@ import com.fasterxml.jackson.databind.deser.std.UntypedObjectDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.IOException;
@@ -119,6 +120,11 @@ public final class Json {
         } catch (JsonProcessingException e) {
             throw new JsonSyntaxException(e);
         }
+    }
+
+    /** Returns an empty object. Its members are written in insertion order, and {@code putPOJO} accepts any value. */
+    public static ObjectNode object() {
+        return MAPPER.createObjectNode();
     }
 
     /** Serializes a value as compact UTF-8. */

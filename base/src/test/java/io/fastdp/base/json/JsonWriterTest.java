@@ -4,6 +4,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,10 +14,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class JsonWriterTest {
-    private final JsonObject object = JsonObject.of(new Omitting(List.of()))
-            .with("z", 1L)
-            .with("list", List.of(1.5, new JsonObject(), List.of()))
-            .withListOrNull("nil", List.of());
+    private final ObjectNode object = Json.object()
+            .put("z", 1L)
+            .putPOJO("list", List.of(1.5, new Omitting(List.of()), List.of()))
+            .putNull("nil");
 
     private record Omitting(@JsonInclude(NON_EMPTY) List<String> omitted) implements JsonRecord {}
 
@@ -57,9 +58,9 @@ class JsonWriterTest {
 
     @Test
     void objectsOfEverySizeAreWrittenWhole() {
-        JsonObject growing = new JsonObject();
+        ObjectNode growing = Json.object();
         for (int i = 0; i < 40; i++) {
-            assertThat(JsonWriter.goCompact(growing.with("n" + i, i))).isEqualTo(JsonWriter.compact(growing));
+            assertThat(JsonWriter.goCompact(growing.put("n" + i, i))).isEqualTo(JsonWriter.compact(growing));
         }
     }
 

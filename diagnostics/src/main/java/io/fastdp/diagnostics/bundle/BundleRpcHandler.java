@@ -44,7 +44,7 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
     /**
      * Creates a bundle, waits for one, or fetches its chunk at the offset {@code from}.
      *
-     * @param timeoutSeconds extends the time for the creation. Releases before 0.7.0 ignore it
+     * @param timeoutSeconds extends the time for the creation
      */
     public record Request(
             Optional<Boolean> anonymous, Optional<String> id, Optional<Integer> from, Optional<Long> timeoutSeconds)
@@ -130,12 +130,7 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
                 () -> create(program.call(), request.anonymous().orElse(false), timeout));
         Threads.start("fastdp-bundle", content);
         current = new OpenBundle(UUID.randomUUID().toString(), content);
-        Response response = respond(current, request);
-        if (response.size().isEmpty() && request.timeoutSeconds().isEmpty()) {
-            // An earlier release would take the response for an empty bundle.
-            throw new IOException(failure(timeout));
-        }
-        return response;
+        return respond(current, request);
     }
 
     private Response respond(OpenBundle bundle, Request request) throws IOException, InterruptedException {

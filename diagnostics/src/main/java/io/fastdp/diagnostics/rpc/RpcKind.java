@@ -13,7 +13,7 @@ import java.util.function.Function;
  * Declares a kind of request between agents, for its handler and its clients alike. Immutable.
  *
  * <p>What a peer sends is untrusted. In the records that are read from it, every string is one line that is safe to
- * print, and no integer is negative. Requests are read leniently, because earlier releases send fewer members.
+ * print, and no integer is negative. Requests are read leniently, so that a later release can add members.
  *
  * @param step tells apart the requests that share a name; blank if there is only one
  * @param <Q> the request

@@ -2,7 +2,6 @@ package io.fastdp.diagnostics.verify;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.report.Sections;
 import io.fastdp.diagnostics.rpc.RpcKind;
@@ -57,11 +56,11 @@ public final class VerifyRpc {
     public record Endpoint(
             @JsonProperty("address") String ipv4,
 
-            @JsonProperty("address6") @JsonLenient String ipv6,
+            @JsonProperty("address6") String ipv6,
 
             boolean exposed,
-            @JsonLenient boolean directRouting,
-            @JsonLenient boolean secondary,
+            boolean directRouting,
+            boolean secondary,
             @JsonUnwrapped Sections features)
             implements JsonRecord {
         public Endpoint {

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -81,15 +80,6 @@ class BundleRpcHandlerTest {
 
         Files.delete(folder.resolve("status"));
         assertThat(finish(handler.handle(REQUESTER, CREATE), 0).size()).contains("--timeout=120s".length());
-    }
-
-    @Test
-    void earlierReleaseGetsAnErrorInsteadOfAPendingBundle() {
-        Request earlier = new Request(Optional.of(false), Optional.empty(), Optional.empty(), Optional.empty());
-
-        assertThatIOException()
-                .isThrownBy(() -> handler.handle(REQUESTER, earlier))
-                .withMessageEndingWith("more than 40 s");
     }
 
     private Response finish(Response pending, int status) throws IOException, InterruptedException {

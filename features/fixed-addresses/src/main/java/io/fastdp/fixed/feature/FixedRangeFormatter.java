@@ -2,7 +2,6 @@ package io.fastdp.fixed.feature;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.fixed.FixedStatus;
 import io.fastdp.fixed.reserved.ReservedAddress;
@@ -41,21 +40,16 @@ final class FixedRangeFormatter {
 
     /** The members {@code fixed} and {@code reserved} of {@code GET /ip}. Empty ones are left out. */
     static Map<String, Object> listing(FixedStatus fixed) {
-        List<JsonObject> reserved = fixed.reserved().stream()
-                .map(each -> new JsonObject()
-                        .with("addr", each.address().getHostAddress())
-                        .with("name", each.name()))
+        List<?> reserved = fixed.reserved().stream()
+                .map(each -> ImmutableMap.of("addr", each.address().getHostAddress(), "name", each.name()))
                 .toList();
         return ImmutableMap.copyOf(Maps.filterValues(
                 ImmutableMap.of("fixed", pods(fixed), "reserved", reserved), list -> !list.isEmpty()));
     }
 
-    private static List<JsonObject> pods(FixedStatus fixed) {
+    private static List<?> pods(FixedStatus fixed) {
         return report(fixed).pods().stream()
-                .map(each -> new JsonObject()
-                        .with("addr", each.address())
-                        .with("pod", each.name())
-                        .with("node", each.node()))
+                .map(each -> ImmutableMap.of("addr", each.address(), "pod", each.name(), "node", each.node()))
                 .toList();
     }
 }

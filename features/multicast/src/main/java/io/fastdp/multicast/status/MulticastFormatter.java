@@ -1,6 +1,6 @@
 package io.fastdp.multicast.status;
 
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
@@ -8,6 +8,7 @@ import io.fastdp.multicast.status.GroupListing.FloodedNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -61,33 +62,34 @@ public final class MulticastFormatter {
     }
 
     /** The data of the web page's section on multicast. */
-    public static JsonObject webPage(MulticastStatus status, RouterReport router) {
+    public static JsonRecord webPage(MulticastStatus status, RouterReport router) {
         Map<String, List<FloodedNode>> byReason = new GroupListingBuilder(status, router)
                 .flooded().stream()
                         .collect(Collectors.groupingBy(FloodedNode::reason, LinkedHashMap::new, Collectors.toList()));
-        JsonObject fields = new JsonObject()
-                .with("groups", groups(status))
-                .with("subscribers", subscribers(status))
-                .with("sent", status.copies().sentBytes())
-                .with("suppressed", status.copies().suppressedBytes())
-                .with(
-                        "flooded",
-                        byReason.entrySet().stream()
-                                .map(reason -> flooded(reason.getKey(), reason.getValue()))
-                                .toList());
-        status.kernelError().ifPresent(error -> fields.with("error", error));
-        return fields;
+        return new Section(
+                groups(status),
+                subscribers(status),
+                status.copies().sentBytes(),
+                status.copies().suppressedBytes(),
+                byReason.entrySet().stream()
+                        .map(reason -> flooded(reason.getKey(), reason.getValue()))
+                        .toList(),
+                status.kernelError());
     }
 
-    private static JsonObject flooded(String reason, List<FloodedNode> nodes) {
-        return new JsonObject()
-                .with("reason", FloodReasonText.ofCode(reason))
-                .with("count", nodes.size())
-                .with(
-                        "names",
-                        nodes.stream()
-                                .limit(NAMED)
-                                .map(node -> node.nickName().isEmpty() ? node.name() : node.nickName())
-                                .toList());
+    private record Section(
+            int groups, int subscribers, long sent, long suppressed, List<Flooded> flooded, Optional<String> error)
+            implements JsonRecord {}
+
+    private record Flooded(String reason, int count, List<String> names) implements JsonRecord {}
+
+    private static Flooded flooded(String reason, List<FloodedNode> nodes) {
+        return new Flooded(
+                FloodReasonText.ofCode(reason),
+                nodes.size(),
+                nodes.stream()
+                        .limit(NAMED)
+                        .map(node -> node.nickName().isEmpty() ? node.name() : node.nickName())
+                        .toList());
     }
 }
