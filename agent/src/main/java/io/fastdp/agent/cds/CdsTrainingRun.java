@@ -158,8 +158,8 @@ public final class CdsTrainingRun {
     /** Loads the classes of VXLAN devices, the firewall and the source guard, as far as this kernel has them. */
     private void runOnRealKernel() {
         try {
-            launch(1, nodes.get(1).kernel());
-            launch(0, NetlinkKernel.host(), "--no-openvswitch", "--host-rules=auto");
+            launch(1, nodes.get(1).kernel(), "--drop-password");
+            launch(0, NetlinkKernel.host(), "--no-openvswitch", "--host-rules=auto", "--drop-password");
             attachPod(false);
             LockSupport.parkNanos(FIRST_ROUNDS_NANOS);
             page(nodes.get(0), "GET", "/status");
@@ -221,7 +221,7 @@ public final class CdsTrainingRun {
         flags.addAll(List.of(more));
         nodes.forEach(other -> flags.add("127.0.0.1:" + other.meshPort()));
         PrintStream nowhere = new PrintStream(java.io.OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        var unused = new LaunchCommand(Map.of(), nowhere, System.err, config -> {
+        int status = new LaunchCommand(Map.of(), nowhere, System.err, config -> {
                     try {
                         node.agent().add(AgentLifecycle.start(config, kernel));
                         return 0;
@@ -230,6 +230,9 @@ public final class CdsTrainingRun {
                     }
                 })
                 .run(flags);
+        if (status != 0) {
+            throw new IllegalArgumentException("agent " + name + " refuses its flags");
+        }
     }
 
     private boolean awaitEstablished() throws IOException {
