@@ -19,9 +19,7 @@ final class RouteCodec {
     /** {@code rtnh_len}, {@code rtnh_flags}, {@code rtnh_hops} and {@code rtnh_ifindex}. */
     private static final int RTNH_IFINDEX = 4;
 
-    private static final int RTNEXTHOP = 8;
     private static final int RTAX_ADVMSS = 8;
-    private static final int RTNH_F_ONLINK = 4;
     private static final int RT_TABLE_COMPAT = 252;
     private static final int MAX_TABLE_BYTE = 255;
 

@@ -212,13 +212,4 @@ class DirectPathsTest {
         paths.used(PATH, Duration.ofSeconds(24));
         assertThat(paths.isIdle(Duration.ofSeconds(24))).isFalse();
     }
-
-    private void answerForTwentySeconds(Duration start, Probe.Kind... kinds) {
-        for (Duration now = start; now.compareTo(start.plusSeconds(20)) < 0; now = now.plus(DirectPaths.TICK)) {
-            paths.probes(now, peer -> OUR_DIGESTS).stream()
-                    .filter(sent -> List.of(kinds).contains(sent.kind()))
-                    .forEach(sent ->
-                            received(new Probe(THEIRS, OWN, true, TOKEN, sent.sequence(), THEIR_DIGESTS, sent.kind())));
-        }
-    }
 }
