@@ -90,10 +90,7 @@ final class CheckedDeserializer extends DelegatingDeserializer {
         super(wrapped);
         this.type = type;
         this.property = property;
-        this.isLenientMember = has(JsonLenient.class)
-                || (property != null
-                        && has(JsonMember.class)
-                        && property.getAnnotation(JsonMember.class).lenient());
+        this.isLenientMember = has(JsonLenient.class);
     }
 
     /** Describes the type that a value should have had; empty if a constructor or factory rejected it. */

@@ -2,7 +2,6 @@ package io.fastdp.base.json;
 
 import static com.fasterxml.jackson.databind.PropertyNamingStrategies.UPPER_CAMEL_CASE;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -62,13 +61,6 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
     public String @Nullable [] findSerializationPropertyOrder(AnnotatedClass type) {
         RecordComponent[] all = type.getRawType().getRecordComponents();
         return all == null ? null : Stream.of(all).map(RecordComponent::getName).toArray(String[]::new);
-    }
-
-    @Override
-    public JsonInclude.Value findPropertyInclusion(Annotated member) {
-        JsonMember former = member.getAnnotation(JsonMember.class);
-        JsonInclude.Value given = super.findPropertyInclusion(member);
-        return former != null && former.omitEmpty() ? given.withValueInclusion(JsonInclude.Include.NON_EMPTY) : given;
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.fastdp.diagnostics.verify;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
-import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.rpc.RpcClient;
@@ -32,7 +34,7 @@ public record LossCheck(
         int directions,
         List<Direction> lossy,
         List<String> notMeasured,
-        @JsonMember(omitEmpty = true) List<String> failed)
+        @JsonInclude(NON_EMPTY) List<String> failed)
         implements JsonRecord {
     /** Any network loses a packet now and then. This is 1 % of the probes in a small cluster. */
     private static final int MIN_LOST = 4;

@@ -3,6 +3,7 @@ package io.fastdp.dns;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.text.TextDecoder;
 import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DockerBridges;
@@ -20,7 +21,6 @@ import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -218,8 +218,7 @@ public final class DnsService implements AutoCloseable {
     /** Rereads {@code resolv.conf}. If that fails, the previous servers stay in use. */
     private void readServers() {
         try {
-            servers = UpstreamForwarder.serversIn(
-                    new String(Files.readAllBytes(options.resolvConf()), StandardCharsets.UTF_8));
+            servers = UpstreamForwarder.serversIn(TextDecoder.decode(Files.readAllBytes(options.resolvConf())));
             resolvConfProblem = Optional.empty();
         } catch (IOException e) {
             resolvConfProblem = Optional.of(

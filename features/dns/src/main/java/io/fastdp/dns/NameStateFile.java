@@ -4,7 +4,7 @@ import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
@@ -41,10 +41,10 @@ final class NameStateFile {
     }
 
     private record Saved(
-            @JsonMember(lenient = true) int version,
+            @JsonLenient int version,
             List<SavedName> names,
             List<SavedName> removed,
-            @JsonMember(lenient = true) boolean peersHaveNames)
+            @JsonLenient boolean peersHaveNames)
             implements JsonRecord {}
 
     private record SavedName(

@@ -56,8 +56,7 @@ final class UpstreamForwarder {
     private static final int MAX_PENDING = 512;
 
     private static final int MAX_MESSAGE_SIZE = 0xffff;
-    private static final Pattern SERVER =
-            Pattern.compile("^\\uFEFF?[ \\t]*nameserver[ \\t]+([^\\s#;]+)", Pattern.MULTILINE);
+    private static final Pattern SERVER = Pattern.compile("^[ \\t]*nameserver[ \\t]+([^\\s#;]+)", Pattern.MULTILINE);
 
     private final EventLoopGroup loop;
     private final Duration timeout;

@@ -3,11 +3,14 @@ package io.fastdp.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.text.TextDecoder;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.netty.handler.codec.dns.DnsResponseCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -44,11 +47,11 @@ class DnsQueryTest {
     }
 
     @Test
-    void serversAreReadFromAHandEditedResolvConf() {
+    void serversAreReadFromAHandEditedResolvConf() throws IOException {
         String file =
                 "\uFEFFnameserver 192.0.2.1\r\n# nameserver 192.0.2.2\r\n\tnameserver\t2001:db8::1 ; second\nnameserver dns.example\nsearch lan";
 
-        assertThat(UpstreamForwarder.serversIn(file))
+        assertThat(UpstreamForwarder.serversIn(TextDecoder.decode(file.getBytes(StandardCharsets.UTF_8))))
                 .map(InetAddresses::toAddrString)
                 .containsExactly("192.0.2.1", "2001:db8::1");
     }

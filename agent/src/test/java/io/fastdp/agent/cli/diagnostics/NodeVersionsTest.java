@@ -2,11 +2,12 @@ package io.fastdp.agent.cli.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.rpc.RpcResult.Detail;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ class NodeVersionsTest {
     }
 
     @Test
-    void releasedAgentsAndWeaveNetAreListed() {
+    void releasedAgentsAndWeaveNetAreListed() throws IOException {
         versions.add(answered("node02", Map.of("version", OWN)));
         versions.add(answered("node03", Map.of("version", "0.7.0+ga2795e58")));
         versions.add(failed("node04", Detail.WEAVE_NET));
@@ -45,7 +46,7 @@ class NodeVersionsTest {
                     Weave Net: node04
                     fix: finish the upgrade or the migration, so that all nodes run one version
                 """);
-        assertThat(versions.note().map(JsonObject::of).orElseThrow().entries())
+        assertThat(Json.read(Json.write(versions.note().orElseThrow())))
                 .containsEntry(
                         "versions",
                         Map.of(
