@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +50,9 @@ public final class NetlinkSocket implements Closeable {
     /** Held from a request to its last answer; guards {@link #stream} and the transport's send and receive. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    NetlinkSocket(NetlinkTransport transport, Duration timeout, NetlinkObserver observer, LongSupplier nanoClock) {
+    NetlinkSocket(NetlinkTransport transport, Duration timeout, NetlinkObserver observer) {
         this.transport = transport;
-        this.stream = new ReplyStream(transport, observer, timeout, nanoClock);
+        this.stream = new ReplyStream(transport, observer, timeout);
     }
 
     /** Opens a socket with the default timeout. */
@@ -68,7 +67,7 @@ public final class NetlinkSocket implements Closeable {
         NetlinkTransport transport = kernel.open(protocol);
         return NetlinkCalls.closingOnFailure(transport::close, () -> {
             transport.setReceiveBuffer(RECEIVE_BUFFER_BYTES);
-            return new NetlinkSocket(transport, timeout, observer, System::nanoTime);
+            return new NetlinkSocket(transport, timeout, observer);
         });
     }
 
@@ -226,7 +225,7 @@ public final class NetlinkSocket implements Closeable {
             return stream.answers(operation, first, count, deadline);
         } catch (RepliesLostException lost) {
             try {
-                return stream.answers(operation, first, count, stream.now());
+                return stream.answers(operation, first, count, System.nanoTime());
             } catch (NetlinkException e) {
                 throw e.is(Errno.ETIMEDOUT) ? lost : e;
             }

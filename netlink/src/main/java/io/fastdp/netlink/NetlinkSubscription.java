@@ -62,8 +62,7 @@ public final class NetlinkSubscription implements Closeable {
         return NetlinkCalls.closingOnFailure(transport::close, () -> {
             transport.setReceiveBuffer(receiveBuffer);
             transport.setOption(NetlinkOption.NO_ENOBUFS, true);
-            NetlinkSocket socket =
-                    new NetlinkSocket(transport, NetlinkSocket.DEFAULT_TIMEOUT, NetlinkObserver.NONE, System::nanoTime);
+            NetlinkSocket socket = new NetlinkSocket(transport, NetlinkSocket.DEFAULT_TIMEOUT, NetlinkObserver.NONE);
             for (NetlinkMessage request : requests) {
                 socket.request(operation, request);
             }

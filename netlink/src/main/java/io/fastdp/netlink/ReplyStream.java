@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongSupplier;
 
 /**
  * Assigns sequence numbers to netlink requests and matches the replies. Replies to the current request go to the
@@ -17,30 +16,23 @@ final class ReplyStream {
     private final NetlinkTransport transport;
     private final NetlinkObserver observer;
     private final long timeoutNanos;
-    private final LongSupplier nanoClock;
     private final LongAdder discarded = new LongAdder();
     private int nextSequence = 1;
     private boolean settled = true;
 
-    ReplyStream(NetlinkTransport transport, NetlinkObserver observer, Duration timeout, LongSupplier nanoClock) {
+    ReplyStream(NetlinkTransport transport, NetlinkObserver observer, Duration timeout) {
         this.transport = transport;
         this.observer = observer;
         this.timeoutNanos = timeout.toNanos();
-        this.nanoClock = nanoClock;
     }
 
     long discarded() {
         return discarded.sum();
     }
 
-    /** A deadline for messages that have already arrived. */
-    long now() {
-        return nanoClock.getAsLong();
-    }
-
-    /** The deadline of a request made now, on this stream's clock. */
+    /** The deadline of a request made now, as a value of {@link System#nanoTime}. */
     long deadline() {
-        return now() + timeoutNanos;
+        return System.nanoTime() + timeoutNanos;
     }
 
     /**
@@ -97,7 +89,7 @@ final class ReplyStream {
 
     private List<NetlinkMessage> datagram(String operation, long deadline) throws NetlinkException {
         while (true) {
-            long left = deadline - nanoClock.getAsLong();
+            long left = deadline - System.nanoTime();
             var datagram = receive(operation, Duration.ofNanos(Math.max(0, left)));
             if (!datagram.isEmpty()) {
                 return datagram;
@@ -144,7 +136,7 @@ final class ReplyStream {
             try {
                 List<NetlinkMessage> stale = receive(operation, Duration.ZERO);
                 discarded.add(stale.size());
-                settled = stale.isEmpty() || deadline - nanoClock.getAsLong() <= 0;
+                settled = stale.isEmpty() || deadline - System.nanoTime() <= 0;
             } catch (NetlinkException e) {
                 if (!e.is(Errno.ENOBUFS, Errno.EPROTO, Errno.EMSGSIZE)) {
                     throw e;
