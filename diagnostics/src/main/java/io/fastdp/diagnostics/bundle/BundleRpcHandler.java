@@ -10,18 +10,18 @@ import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.PrivateFiles;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.process.ChildProcess;
+import io.fastdp.diagnostics.rpc.RpcChunks;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -74,9 +74,6 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
 
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
-
-    /** The largest chunk that fits into a response. */
-    private static final int MAX_CHUNK_SIZE = 180_000;
 
     private static final String MAIN = "io.fastdp.agent.cli.Main";
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -182,12 +179,10 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
     }
 
     private Response chunk(FileChannel content, int from) throws IOException, InterruptedException {
-        ByteBuffer chunk = ByteBuffer.allocate(MAX_CHUNK_SIZE);
-        int length = Math.max(0, content.read(chunk, from));
-        if (from + length >= content.size()) {
+        String encoded = RpcChunks.encode(Channels.newInputStream(content.position(from)));
+        if (RpcChunks.isLast(from, content.size())) {
             discard();
         }
-        String encoded = Base64.getEncoder().encodeToString(Arrays.copyOf(chunk.array(), length));
         return new Response(Optional.empty(), Optional.empty(), Optional.of(encoded));
     }
 
