@@ -3,7 +3,7 @@ package io.fastdp.diagnostics.loss;
 import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Abridged;
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpProtocols;
 import java.util.Comparator;
 import java.util.List;
 
@@ -35,7 +35,7 @@ public record Loss(
         if (cause.protocol() == 0) {
             return cause.what(place, detail);
         }
-        String port = cause.protocol() == ProbePacket.TCP ? "TCP port" : "UDP port";
+        String port = cause.protocol() == IpProtocols.TCP ? "TCP port" : "UDP port";
         return cause.what(place, ports.isEmpty() ? "a " + port : port + " " + Abridged.join(ports, MAX_PORTS));
     }
 

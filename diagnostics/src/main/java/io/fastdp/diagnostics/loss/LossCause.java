@@ -1,6 +1,6 @@
 package io.fastdp.diagnostics.loss;
 
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpProtocols;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -121,8 +121,8 @@ public enum LossCause {
     /** Returns the only IP protocol that can be lost in this way, or 0. */
     int protocol() {
         return switch (this) {
-            case LISTEN_QUEUE_FULL, SYN_QUEUE_FULL -> ProbePacket.TCP;
-            case UDP_BUFFER_FULL, CLOSED_UDP_PORT -> ProbePacket.UDP;
+            case LISTEN_QUEUE_FULL, SYN_QUEUE_FULL -> IpProtocols.TCP;
+            case UDP_BUFFER_FULL, CLOSED_UDP_PORT -> IpProtocols.UDP;
             default -> 0;
         };
     }

@@ -2,13 +2,13 @@ package io.fastdp.diagnostics.loss;
 
 import io.fastdp.diagnostics.host.BoundSocket;
 import io.fastdp.diagnostics.host.ProtocolCounters;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.conntrack.ConntrackDrops;
 import io.fastdp.netlink.conntrack.ConntrackNetlink;
 import io.fastdp.netlink.nft.NftErrors;
-import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +54,7 @@ record NamespaceCounters(Map<Key, Long> values) {
         Map<Key, Long> values = select(IN_CONTAINER, ProtocolCounters.read());
         // The kernel walks the sockets of all namespaces to list those of one.
         if (values.containsKey(total(LossCause.UDP_BUFFER_FULL))) {
-            BoundSocket.read(ProbePacket.UDP)
+            BoundSocket.read(IpProtocols.UDP)
                     .forEach(socket ->
                             add(values, new Key(LossCause.UDP_BUFFER_FULL, "", socket.port()), socket.drops()));
         }
@@ -136,7 +136,7 @@ record NamespaceCounters(Map<Key, Long> values) {
 
     private static List<Integer> ports(LossCause cause, Set<Key> grown) throws IOException {
         Stream<Integer> ports = cause == LossCause.LISTEN_QUEUE_FULL
-                ? BoundSocket.read(ProbePacket.TCP).stream()
+                ? BoundSocket.read(IpProtocols.TCP).stream()
                         .filter(socket -> socket.queued() > 0)
                         .map(BoundSocket::port)
                 : grown.stream()

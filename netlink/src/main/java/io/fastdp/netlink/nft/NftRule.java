@@ -1,5 +1,6 @@
 package io.fastdp.netlink.nft;
 
+import static io.fastdp.netlink.IpProtocols.TCP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.netlink.IpVersion;
@@ -60,7 +61,6 @@ public record NftRule(List<NftExpression> expressions, String comment) {
      */
     public static final class Builder {
 
-        private static final int TCP = 6;
         private static final int RTN_LOCAL = 2; // linux/rtnetlink.h
         /** Bits of NF_CT_STATE_BIT, linux/netfilter/nf_conntrack_common.h. */
         private static final int INVALID = 1;

@@ -1,5 +1,12 @@
 package io.fastdp.netlink.packet;
 
+import static io.fastdp.netlink.HeaderLengths.IPV4_HEADER;
+import static io.fastdp.netlink.HeaderLengths.IPV6_HEADER;
+import static io.fastdp.netlink.HeaderLengths.TCP_HEADER;
+import static io.fastdp.netlink.IpProtocols.ICMP;
+import static io.fastdp.netlink.IpProtocols.ICMPV6;
+import static io.fastdp.netlink.IpProtocols.TCP;
+import static io.fastdp.netlink.IpProtocols.UDP;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.fastdp.netlink.Errno;
@@ -24,22 +31,10 @@ import java.util.List;
  */
 public record ProbePacket(
         InetAddress source, InetAddress destination, int protocol, int sourcePort, int port, int mark) {
-    public static final int ICMP = 1;
-    public static final int TCP = 6;
-    public static final int UDP = 17;
-
-    /** Octets of an IPv4 header without options. */
-    public static final int IP_HEADER = 20;
-
-    /** Octets of an IPv6 header. */
-    public static final int IPV6_HEADER = 40;
-
-    public static final int ICMPV6 = 58;
 
     private static final int IPPROTO_RAW = 255;
     private static final int ECHO_REQUEST = 8;
     private static final int ECHO_REQUEST_V6 = 128;
-    private static final int TCP_HEADER = 20;
     private static final int SYN = 0x5002;
     private static final int WINDOW = 64_240;
     private static final int DO_NOT_FRAGMENT = 0x4000;
@@ -60,7 +55,7 @@ public record ProbePacket(
 
     /** Octets of its IP header. */
     public int header() {
-        return isIpv6() ? IPV6_HEADER : IP_HEADER;
+        return isIpv6() ? IPV6_HEADER : IPV4_HEADER;
     }
 
     /**
@@ -121,7 +116,7 @@ public record ProbePacket(
     }
 
     private byte[] ofIpv4(byte[] body) {
-        byte[] packet = new byte[IP_HEADER + body.length];
+        byte[] packet = new byte[IPV4_HEADER + body.length];
         packet[0] = 0x45;
         Bytes.putShort(packet, 2, packet.length);
         Bytes.putShort(packet, 6, DO_NOT_FRAGMENT);
@@ -129,7 +124,7 @@ public record ProbePacket(
         packet[9] = (byte) protocol;
         System.arraycopy(source.getAddress(), 0, packet, 12, 4);
         System.arraycopy(destination.getAddress(), 0, packet, 16, 4);
-        System.arraycopy(body, 0, packet, IP_HEADER, body.length);
+        System.arraycopy(body, 0, packet, IPV4_HEADER, body.length);
         return packet;
     }
 

@@ -4,8 +4,6 @@ package io.fastdp.netlink.xfrm;
 final class Xfrm {
     static final int AF_INET = 2;
     static final int AF_INET6 = 10;
-    static final int IPPROTO_UDP = 17;
-    static final int IPPROTO_ESP = 50;
 
     static final int XFRM_MSG_NEWSA = 0x10;
     static final int XFRM_MSG_DELSA = 0x11;

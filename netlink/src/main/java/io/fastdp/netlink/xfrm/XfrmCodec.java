@@ -1,8 +1,9 @@
 package io.fastdp.netlink.xfrm;
 
+import static io.fastdp.netlink.IpProtocols.ESP;
+import static io.fastdp.netlink.IpProtocols.UDP;
 import static io.fastdp.netlink.xfrm.Xfrm.*;
 import static io.fastdp.netlink.xfrm.Xfrm.AF_INET6;
-import static io.fastdp.netlink.xfrm.Xfrm.IPPROTO_UDP;
 import static io.fastdp.netlink.xfrm.Xfrm.XFRMA_IF_ID;
 import static io.fastdp.netlink.xfrm.Xfrm.XFRMA_MARK;
 import static io.fastdp.netlink.xfrm.Xfrm.XFRMA_SEC_CTX;
@@ -73,7 +74,7 @@ final class XfrmCodec {
         AttributeWriter body = new AttributeWriter();
         zeros(body, SELECTOR);
         address(body, association.receiver());
-        body.putBe32(association.spi().value()).putU8(IPPROTO_ESP);
+        body.putBe32(association.spi().value()).putU8(ESP);
         zeros(body, 3);
         address(body, association.sender());
         limits(body, association.limits());
@@ -120,7 +121,7 @@ final class XfrmCodec {
         address(body, association.receiver());
         body.putBe32(association.spi().value())
                 .putU16(family(association.sender()))
-                .putU8(IPPROTO_ESP)
+                .putU8(ESP)
                 .putU8(0);
         return body.bytes(XFRMA_SRCADDR, padded(association.sender()));
     }
@@ -131,7 +132,7 @@ final class XfrmCodec {
         int spi = bigEndian(info).getInt(SA_SPI);
         int octets = addressOctets(info.getShort(SA_FAMILY));
         if (octets == 0
-                || Byte.toUnsignedInt(info.get(SA_PROTOCOL)) != IPPROTO_ESP
+                || Byte.toUnsignedInt(info.get(SA_PROTOCOL)) != ESP
                 || info.get(SA_MODE) != XFRM_MODE_TRANSPORT
                 || Integer.compareUnsigned(spi, Spi.MIN) < 0) {
             return Optional.empty();
@@ -163,7 +164,7 @@ final class XfrmCodec {
         AttributeWriter template = new AttributeWriter();
         address(template, policy.destination().first());
         // No SPI: any association with the request id matches, so a new one is used as soon as it exists.
-        template.putU32(0).putU8(IPPROTO_ESP);
+        template.putU32(0).putU8(ESP);
         zeros(template, 3);
         template.putU16(family(policy.source().first())).putU16(0);
         address(template, policy.source().first());
@@ -196,12 +197,11 @@ final class XfrmCodec {
             }
         }
         Optional<InstalledPolicy.Selector> selector = readSelector(info)
-                .filter(it ->
-                        it.protocol() == IPPROTO_UDP && it.destinationPorts().mask() == WHOLE_PORT);
+                .filter(it -> it.protocol() == UDP && it.destinationPorts().mask() == WHOLE_PORT);
         if (direction.isEmpty()
                 || template == null
                 || selector.isEmpty()
-                || template.get(TMPL_PROTOCOL) != IPPROTO_ESP) {
+                || template.get(TMPL_PROTOCOL) != ESP) {
             return Optional.empty();
         }
         return Optional.of(new Policy(
@@ -277,7 +277,7 @@ final class XfrmCodec {
         body.putBe16(policy.destinationPort()).putBe16(WHOLE_PORT).putU32(0);
         body.putU16(family(policy.source().first()));
         body.putU8(policy.destination().prefixLength()).putU8(policy.source().prefixLength());
-        body.putU8(IPPROTO_UDP);
+        body.putU8(UDP);
         zeros(body, SELECTOR - SELECTOR_PROTOCOL - 1);
     }
 

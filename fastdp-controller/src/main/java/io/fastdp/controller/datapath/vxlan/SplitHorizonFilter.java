@@ -1,5 +1,7 @@
 package io.fastdp.controller.datapath.vxlan;
 
+import static io.fastdp.netlink.IpProtocols.UDP;
+
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.fastdp.controller.forwarding.plan.SplitHorizon;
@@ -32,7 +34,6 @@ import org.slf4j.LoggerFactory;
  * The tables exist only while the node relays broadcasts. Thread-safe; blocks on the kernel.
  */
 final class SplitHorizonFilter implements Closeable {
-    private static final int UDP = 17;
 
     /** The VNI and a reserved octet (RFC 7348, section 5). */
     private static final PacketField VNI_WORD = PacketField.transport(12, 4);

@@ -1,5 +1,10 @@
 package io.fastdp.direct.path;
 
+import static io.fastdp.netlink.HeaderLengths.TCP_HEADER;
+import static io.fastdp.netlink.HeaderLengths.UDP_HEADER;
+import static io.fastdp.netlink.IpProtocols.TCP;
+import static io.fastdp.netlink.IpProtocols.UDP;
+
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.InternetChecksum;
@@ -28,15 +33,11 @@ public record Probe(
     private static final int PORT = 9;
 
     private static final byte VERSION = 2;
-    private static final byte UDP = 17;
     private static final byte TTL = 64;
     private static final byte IPV4_WITHOUT_OPTIONS = 0x45;
     private static final short DONT_FRAGMENT = 0x4000;
-    private static final int UDP_HEADER = 8;
     private static final int BODY = 2 + 4 * Long.BYTES;
 
-    private static final byte TCP = 6;
-    private static final int TCP_HEADER = 20;
     private static final int TCP_FLAGS = 12;
     private static final int TCP_CHECKSUM = 16;
     /** The data offset and the flags, RFC 9293 section 3.1. */
@@ -88,14 +89,14 @@ public record Probe(
         int header = IpVersion.of(isIpv6()).headerLength();
         int length = Math.max(size - header, UDP_HEADER + BODY);
         ByteBuffer out = ByteBuffer.allocate(header + length);
-        out.put(ipHeader(UDP, length));
+        out.put(ipHeader((byte) UDP, length));
         out.putShort((short) sourcePort)
                 .putShort((short) PORT)
                 .putShort((short) length)
                 .putShort((short) 0);
         out.put(VERSION).put((byte) (reply ? 1 : 0)).putLong(token).putLong(sequence);
         out.putLong(digests.ofSender()).putLong(digests.ofReceiver());
-        short checksum = checksum(out.array(), out.position(), UDP, length);
+        short checksum = checksum(out.array(), out.position(), (byte) UDP, length);
         return out.putShort(header + UDP_HEADER - Short.BYTES, checksum == 0 ? -1 : checksum)
                 .array();
     }
@@ -104,10 +105,10 @@ public record Probe(
     private byte[] segment(int evenPort, short flags) {
         int header = IpVersion.of(isIpv6()).headerLength();
         ByteBuffer out = ByteBuffer.allocate(header + TCP_HEADER);
-        out.put(ipHeader(TCP, TCP_HEADER));
+        out.put(ipHeader((byte) TCP, TCP_HEADER));
         out.putShort((short) (evenPort + (reply ? 1 : 0))).putShort((short) PORT);
         out.putLong(token).putShort(flags).putShort(WINDOW);
-        return out.putShort(header + TCP_CHECKSUM, checksum(out.array(), out.position(), TCP, TCP_HEADER))
+        return out.putShort(header + TCP_CHECKSUM, checksum(out.array(), out.position(), (byte) TCP, TCP_HEADER))
                 .array();
     }
 
