@@ -6,6 +6,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.drops.DropReport.Drop;
 import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.loss.LossCause;
@@ -48,7 +49,7 @@ public record DropFormatter(DropReport report, Function<InetAddress, String> nam
         // The name of a forged address would be that of its owner.
         Function<InetAddress, String> shown =
                 loss.cause() == LossCause.FORGED_SOURCE ? InetAddresses::toAddrString : names;
-        return (drop.sampled() ? "at least " : "") + loss.packets() + (loss.packets() == 1 ? " packet" : " packets")
+        return (drop.sampled() ? "at least " : "") + Plural.of(loss.packets(), "packet")
                 + (loss.nodeWide() ? " of any container" : "")
                 + drop.example()
                         .map(flow -> " (such as " + flow.text(shown) + ")")

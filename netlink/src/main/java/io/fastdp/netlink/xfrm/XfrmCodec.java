@@ -198,10 +198,7 @@ final class XfrmCodec {
         }
         Optional<InstalledPolicy.Selector> selector = readSelector(info)
                 .filter(it -> it.protocol() == UDP && it.destinationPorts().mask() == WHOLE_PORT);
-        if (direction.isEmpty()
-                || template == null
-                || selector.isEmpty()
-                || template.get(TMPL_PROTOCOL) != ESP) {
+        if (direction.isEmpty() || template == null || selector.isEmpty() || template.get(TMPL_PROTOCOL) != ESP) {
             return Optional.empty();
         }
         return Optional.of(new Policy(

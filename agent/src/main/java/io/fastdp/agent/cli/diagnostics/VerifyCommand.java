@@ -11,6 +11,7 @@ import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.text.Plural;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.Sections;
@@ -275,7 +276,7 @@ public final class VerifyCommand {
                 .map(path -> new HashSet<>(List.of(path.from(), path.to())))
                 .distinct()
                 .count();
-        return "Direct routing: used by " + pairs + (pairs == 1 ? " pair" : " pairs") + " of nodes; the tunnels "
+        return "Direct routing: used by " + Plural.of(pairs, "pair") + " of nodes; the tunnels "
                 + (work ? "work, too" : "have faults");
     }
 
@@ -400,7 +401,7 @@ public final class VerifyCommand {
             List<String> outside) {
         table.lines().forEach(console.out()::println);
         ipv6Table.ifPresent(it -> console.out()
-                .println("IPv6: " + it.pairs() + (it.pairs() == 1 ? " pair" : " pairs") + " tested, "
+                .println("IPv6: " + Plural.of(it.pairs(), "pair") + " tested, "
                         + (it.faults().isEmpty() ? "all reach each other" : "with faults")));
         throughputs.forEach(throughput -> console.out()
                 .println("Throughput " + throughput.from() + " to " + throughput.to() + ": " + throughput.megabits()

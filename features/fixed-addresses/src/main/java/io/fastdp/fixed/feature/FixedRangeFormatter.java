@@ -2,6 +2,8 @@ package io.fastdp.fixed.feature;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.fixed.FixedStatus;
 import io.fastdp.fixed.reserved.ReservedAddress;
@@ -30,7 +32,7 @@ final class FixedRangeFormatter {
         int pods = report(fixed).pods().size();
         long guests =
                 fixed.reserved().stream().filter(each -> !each.isGateway()).count();
-        return fixed.range() + "; " + pods + (pods == 1 ? " pod has a fixed address" : " pods have fixed addresses")
+        return fixed.range() + "; " + Plural.of(pods, "pod has a fixed address", "pods have fixed addresses")
                 + (guests == 0 ? "" : "; " + guests + " reserved")
                 + fixed.reserved().stream()
                         .filter(ReservedAddress::isGateway)

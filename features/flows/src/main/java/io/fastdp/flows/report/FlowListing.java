@@ -1,9 +1,9 @@
 package io.fastdp.flows.report;
 
-import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.text.Columns;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.policy.explain.Port;
@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The answer of {@code fastdp flows}. Immutable. */
@@ -86,20 +85,7 @@ public record FlowListing(Coverage coverage, List<Line> flows) implements JsonRe
                 each.outcome().toString(),
                 String.valueOf(each.count()),
                 Coverage.shown(each.last()))));
-        int[] widths = IntStream.range(0, table.get(0).size() - 1)
-                .map(column -> table.stream()
-                        .mapToInt(row -> row.get(column).length())
-                        .filter(length -> length <= MAX_COLUMN)
-                        .max()
-                        .orElse(0))
-                .toArray();
-        StringBuilder text = new StringBuilder();
-        for (List<String> row : table) {
-            for (int i = 0; i < widths.length; i++) {
-                text.append(Strings.padEnd(row.get(i), widths[i], ' ')).append("  ");
-            }
-            text.append(row.get(widths.length)).append('\n');
-        }
+        String text = String.join("\n", Columns.align(table, 2, MAX_COLUMN)) + "\n";
         return (flows.isEmpty() ? "No such connection was recorded.\n" : text) + "\n"
                 + coverage.describe(new TextPage());
     }

@@ -1,6 +1,8 @@
 package io.fastdp.multicast.status;
 
+import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
@@ -29,10 +31,10 @@ public final class MulticastFormatter {
         long filtered = status.peers().values().stream()
                 .filter(peer -> peer.flood().isEmpty())
                 .count();
-        return "snooping, " + groups + (groups == 1 ? " group" : " groups") + " joined here, "
+        return "snooping, " + Plural.of(groups, "group") + " joined here, "
                 + status.kernelError()
                         .map(error -> "not filtered by the kernel (" + error + ")")
-                        .orElse("filtered to " + filtered + " of " + peers + (peers == 1 ? " peer" : " peers"));
+                        .orElse("filtered to " + filtered + " of " + Plural.of(peers, "peer"));
     }
 
     static int groups(MulticastStatus status) {

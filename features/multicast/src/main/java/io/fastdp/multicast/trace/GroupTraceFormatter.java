@@ -5,6 +5,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.text.Abridged;
+import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.trace.TraceFormatter;
 import io.fastdp.multicast.status.FloodReasonText;
 import io.fastdp.multicast.trace.GroupTrace.Copy;
@@ -94,7 +95,7 @@ public final class GroupTraceFormatter {
     private String headline() {
         long subscribers = trace.subscribers();
         String reached = subscribers == 1 ? "its subscriber" : "all " + subscribers + " subscribers";
-        String unknown = "the subscribers of " + count(trace.unknown().size(), "node") + " are unknown";
+        String unknown = "the subscribers of " + Plural.of(trace.unknown().size(), "node") + " are unknown";
         return connection() + ": "
                 + switch (trace.outcome()) {
                     case ARRIVED -> "arrives at " + reached;
@@ -112,11 +113,11 @@ public final class GroupTraceFormatter {
                                 ? "leaves the sender; its arrival cannot be observed from here"
                                 : subscribers == 0
                                         ? "has no known subscriber; " + unknown
-                                        : "arrives at " + count(subscribers, "subscriber") + "; " + unknown;
+                                        : "arrives at " + Plural.of(subscribers, "subscriber") + "; " + unknown;
                 }
                 + (trace.isolated() == 0
                         ? ""
-                        : "; --isolate-subnets keeps it from " + count(trace.isolated(), "subscriber")
+                        : "; --isolate-subnets keeps it from " + Plural.of(trace.isolated(), "subscriber")
                                 + " in other networks")
                 + ignoring();
     }
@@ -130,7 +131,7 @@ public final class GroupTraceFormatter {
                 .filter(each -> !each.member().isSubscriber())
                 .count();
         if (elsewhere > 0) {
-            return "; " + count(elsewhere, "container") + (elsewhere == 1 ? " has" : " have")
+            return "; " + Plural.of(elsewhere, "container") + (elsewhere == 1 ? " has" : " have")
                     + " joined on another interface";
         }
         boolean isPortClosed = trace.joined().stream()
@@ -281,7 +282,7 @@ public final class GroupTraceFormatter {
     private static Row merged(List<Node> nodes, String verdict, String what) {
         return nodes.size() == 1
                 ? new Row(nodes.get(0).name(), verdict, what)
-                : new Row(count(nodes.size(), "node"), verdict, names(nodes) + ": " + what);
+                : new Row(Plural.of(nodes.size(), "node"), verdict, names(nodes) + ": " + what);
     }
 
     private static List<Row> withRest(List<Row> rows, long others, String noun) {
@@ -289,7 +290,8 @@ public final class GroupTraceFormatter {
                 ? rows
                 : Stream.concat(
                                 rows.stream(),
-                                Stream.of(new Row("", "", "and " + count(others, "more " + noun) + " (see --json)")))
+                                Stream.of(
+                                        new Row("", "", "and " + Plural.of(others, "more " + noun) + " (see --json)")))
                         .toList();
     }
 
@@ -337,7 +339,7 @@ public final class GroupTraceFormatter {
 
     private static String reason(Announcement announced) {
         if (announced.subscribers() > 0) {
-            return count(announced.subscribers(), "subscriber");
+            return Plural.of(announced.subscribers(), "subscriber");
         }
         return announced
                 .flood()
@@ -368,7 +370,7 @@ public final class GroupTraceFormatter {
 
     private String whyUnknown(Node node) {
         int announced = trace.view().announcementOf(node.peer()).subscribers();
-        return node.trouble() + (announced == 0 ? "" : "; it has announced " + count(announced, "subscriber"));
+        return node.trouble() + (announced == 0 ? "" : "; it has announced " + Plural.of(announced, "subscriber"));
     }
 
     private Row row(Joined joined) {
@@ -433,10 +435,6 @@ public final class GroupTraceFormatter {
 
     private static String names(List<Node> nodes) {
         return Abridged.join(nodes.stream().map(Node::name).sorted().toList(), MAX_NAMES);
-    }
-
-    private static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     private record Output(
