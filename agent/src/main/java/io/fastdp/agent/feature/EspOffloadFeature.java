@@ -1,6 +1,7 @@
 package io.fastdp.agent.feature;
 
 import com.google.common.base.Suppliers;
+import io.fastdp.base.file.IoReason;
 import io.fastdp.controller.offload.EspOffload;
 import io.fastdp.controller.offload.OffloadGuard;
 import io.fastdp.diagnostics.report.EspOffloadReport;
@@ -12,7 +13,6 @@ import io.fastdp.feature.Node;
 import io.fastdp.feature.flag.FlagReader;
 import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.firewall.table.AgentTable;
-import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.fastdp.agent.http;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.file.IoReason;
 import io.fastdp.diagnostics.drops.DropsRpcHandler;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

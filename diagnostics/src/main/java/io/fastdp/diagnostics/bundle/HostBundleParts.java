@@ -2,8 +2,8 @@ package io.fastdp.diagnostics.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.base.file.IoReason;
 import io.fastdp.diagnostics.doctor.reading.AgentProcess;
-import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.fastdp.diagnostics.events;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.file.IoReason;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.base.log.LogOutput;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

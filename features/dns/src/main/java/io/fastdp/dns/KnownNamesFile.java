@@ -1,7 +1,7 @@
 package io.fastdp.dns;
 
 import io.fastdp.base.file.AtomicFile;
-import io.fastdp.netlink.IoReason;
+import io.fastdp.base.file.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.fastdp.dns;
 
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.AtomicFile;
-import io.fastdp.netlink.IoReason;
+import io.fastdp.base.file.IoReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.fastdp.ipam.journal;
 
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.IoReason;
 import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorChange.MetadataChanged;
 import io.fastdp.ipam.AllocatorChange.RingChanged;
@@ -13,7 +14,6 @@ import io.fastdp.ipam.journal.SavedChange.WeaveNetDataImported;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.netlink.AdvisoryLock;
-import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.NetlinkException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.client.DbPrefixLocator;
+import io.fastdp.base.file.IoReason;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogLevel;
@@ -16,7 +17,6 @@ import io.fastdp.feature.cli.Option;
 import io.fastdp.feature.cli.UsageException;
 import io.fastdp.feature.client.AgentClient;
 import io.fastdp.feature.client.ResponseTimeout;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import io.fastdp.base.file.IoReason;
 import io.fastdp.base.file.PrivateFiles;
 import io.fastdp.feature.cli.Console;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

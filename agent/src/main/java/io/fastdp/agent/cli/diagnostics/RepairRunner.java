@@ -1,11 +1,11 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import io.fastdp.base.file.IoReason;
 import io.fastdp.base.process.ChildProcess;
 import io.fastdp.base.process.ToolCommand;
 import io.fastdp.controller.device.KernelModules;
 import io.fastdp.diagnostics.doctor.reading.AgentProcess;
 import io.fastdp.feature.cli.Console;
-import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.Sysctl;
 import java.io.IOException;
 import java.util.ArrayList;

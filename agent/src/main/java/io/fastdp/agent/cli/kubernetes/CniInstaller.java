@@ -3,12 +3,12 @@ package io.fastdp.agent.cli.kubernetes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.base.file.IoReason;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonSyntaxException;
 import io.fastdp.cni.CniVersion;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.feature.cli.Option;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.fastdp.agent.cli.launch;
 
+import io.fastdp.base.file.IoReason;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.diagnostics.host.EnvironmentFileMistake;
 import io.fastdp.feature.flag.FlagException;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

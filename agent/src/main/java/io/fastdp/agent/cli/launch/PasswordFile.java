@@ -1,10 +1,9 @@
 package io.fastdp.agent.cli.launch;
 
+import io.fastdp.base.file.IoReason;
 import io.fastdp.base.text.TextDecoder;
 import io.fastdp.feature.flag.FlagException;
 import io.fastdp.feature.flag.LaunchFlag;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

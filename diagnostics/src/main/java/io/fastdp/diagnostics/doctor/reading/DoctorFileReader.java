@@ -1,13 +1,13 @@
 package io.fastdp.diagnostics.doctor.reading;
 
 import io.fastdp.base.file.Directories;
+import io.fastdp.base.file.IoReason;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.HostFiles;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.host.CniNetworks;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.diagnostics.host.SystemdArgument;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
-import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.RouteNetlink;

@@ -2,11 +2,11 @@ package io.fastdp.feature.client;
 
 import com.google.common.collect.Lists;
 import io.fastdp.base.concurrent.Watchdog;
+import io.fastdp.base.file.IoReason;
 import io.fastdp.base.http.HttpCall;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.diagnostics.host.ServiceUnit;
-import io.fastdp.netlink.IoReason;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

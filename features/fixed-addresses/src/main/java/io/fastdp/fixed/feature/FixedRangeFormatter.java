@@ -2,7 +2,6 @@ package io.fastdp.fixed.feature;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.fixed.FixedStatus;

@@ -2,6 +2,7 @@ package io.fastdp.flows.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.base.file.IoReason;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
@@ -18,7 +19,6 @@ import io.fastdp.feature.client.PeerRpcClient;
 import io.fastdp.feature.client.ResponseTimeout;
 import io.fastdp.flows.FlowHistoryReport;
 import io.fastdp.flows.report.NodeExport;
-import io.fastdp.netlink.IoReason;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

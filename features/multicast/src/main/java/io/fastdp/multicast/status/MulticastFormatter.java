@@ -1,6 +1,5 @@
 package io.fastdp.multicast.status;
 
-import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.RouterReport;
