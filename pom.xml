@@ -56,6 +56,7 @@
     <netty.version>4.2.21.Final</netty.version>
     <jackson.version>2.22.4</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <guava.version>33.8.0-jre</guava.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -271,6 +272,11 @@
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
