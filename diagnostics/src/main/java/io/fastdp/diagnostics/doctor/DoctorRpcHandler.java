@@ -21,14 +21,14 @@ public final class DoctorRpcHandler implements RpcHandler<DoctorRpcHandler.Reque
     public static final RpcKind<Request, Response> KIND =
             RpcKind.of("doctor", RpcKind.Access.MEMBERS, Request.class, Response.class);
 
-    /** The requester's timeout in milliseconds. Earlier releases neither send nor read it. */
+    /** The requester's timeout in milliseconds.  */
     public record Request(Optional<Integer> within) implements JsonRecord {
         public static Request of(DoctorTimeout timeout) {
             return new Request(Optional.of((int) timeout.otherNodes().toMillis()));
         }
     }
 
-    /** The {@link NodeFindings} and the agent's version. Agents before 0.4.0 send no version. */
+    /** The {@link NodeFindings} and the agent's version.  */
     public record Response(
             List<Finding.Plain> findings,
             String version,

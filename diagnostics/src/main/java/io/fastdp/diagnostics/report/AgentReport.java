@@ -83,7 +83,7 @@ public record AgentReport(
     /**
      * Returns a feature's section; empty if the feature is off.
      *
-     * @throws JsonFieldException if the section is malformed
+     * @throws IllegalArgumentException if the section is malformed
      */
     public <R> Optional<R> section(Section<R> section) {
         return features.get(section);

@@ -27,7 +27,7 @@ public record Sections(@JsonAnyGetter @JsonAnySetter Map<String, JsonField> memb
                 .buildOrThrow());
     }
 
-    /** @throws JsonFieldException if the member is malformed */
+    /** @throws IllegalArgumentException if the member is malformed */
     public <R> Optional<R> get(Section<R> section) {
         JsonField member = members.get(section.key());
         if (member == null) {

@@ -78,7 +78,7 @@ public record GroupTraceRpcHandler(
     /**
      * @param mark the probe's mark in hexadecimal
      * @param network the sender's isolated subnet, or "" if it is in none; empty without {@code --isolate-subnets}
-     * @param sender the sender's MAC address; earlier releases omit it
+     * @param sender the sender's MAC address
      */
     record MembersRequest(String group, String mark, int port, Optional<String> network, Optional<String> sender)
             implements JsonRecord {
