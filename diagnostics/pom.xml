@@ -64,11 +64,6 @@
       <artifactId>jackson-dataformat-toml</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>netlink</artifactId>
       <type>test-jar</type>

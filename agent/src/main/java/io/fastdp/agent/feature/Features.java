@@ -63,7 +63,7 @@ public final class Features {
     public static List<Flag> allFlags() {
         return Stream.concat(Stream.of(LaunchFlag.values()), flags())
                 .distinct()
-                .sorted(Flag.ORDER)
+                .sorted(Flag.order())
                 .toList();
     }
 

@@ -313,7 +313,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
 
         @Override
         public ExternalCheck runtimeCheck(Path root) {
-            return new KubeletReportCheck(new PodNetworkStatus(api, self.nodeName()), root, cni, timing::instant);
+            return new KubeletReportCheck(new PodNetworkStatus(api, self.nodeName()), root, cni, timing);
         }
 
         @Override

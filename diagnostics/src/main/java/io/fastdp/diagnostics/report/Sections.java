@@ -27,7 +27,11 @@ public record Sections(@JsonAnyGetter @JsonAnySetter Map<String, JsonField> memb
                 .buildOrThrow());
     }
 
-    /** @throws IllegalArgumentException if the member is malformed */
+    /**
+     * Returns the section, if the agent has sent it.
+     *
+     * @throws IllegalArgumentException if the member is malformed
+     */
     public <R> Optional<R> get(Section<R> section) {
         JsonField member = members.get(section.key());
         if (member == null) {

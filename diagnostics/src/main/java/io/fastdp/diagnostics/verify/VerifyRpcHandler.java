@@ -125,7 +125,11 @@ public final class VerifyRpcHandler implements Closeable {
         descriptions.add(members);
     }
 
-    /** @param create gets the test endpoint's namespace and the run's number, at a run's first request for the part */
+    /**
+     * Registers state that a feature keeps for each run.
+     *
+     * @param create gets the test endpoint's namespace and the run's number, at a run's first request for the part
+     */
     public <T extends Part> Parts<T> part(Class<T> type, BiFunction<NetworkNamespace, Long, T> create) {
         return id -> {
             synchronized (this) {

@@ -52,7 +52,11 @@ public interface FeatureStatus<S> {
         return Map.of();
     }
 
-    /** @param isIpv6Only whether the containers have no IPv4 addresses */
+    /**
+     * Returns what the feature adds to each line of {@code status connections}.
+     *
+     * @param isIpv6Only whether the containers have no IPv4 addresses
+     */
     default Function<ConnectionReport, ConnectionNote> connectionNotes(S snapshot, boolean isIpv6Only) {
         return connection -> ConnectionNote.NONE;
     }

@@ -160,7 +160,7 @@ public class PacketSocketsBenchmark extends Microbenchmark {
     private int exchangeDatagrams(int number) throws IOException {
         datagramQueue.clear();
         for (int datagram = 0; datagram < number; datagram++) {
-            datagramQueue.add(memory, datagram * 2048, bytes, RIGHT, PORT);
+            datagramQueue.add(memory, datagram * 2048, bytes, 0, InetSocketName.low(RIGHT), PORT);
         }
         datagramSender.send(datagramQueue, Fragmentation.FORBIDDEN);
         int received = 0;

@@ -14,16 +14,15 @@ import java.util.stream.Stream;
 /** The settings of a new network. The chart's {@code configurations.yaml} has their counterparts for Kubernetes. */
 enum NamedConfiguration {
     ENCRYPTED,
-    TRUSTED_LAN(Features.flagNamed("direct-routing").orElseThrow()),
-    NAT(Features.flagNamed("nat-traversal").orElseThrow());
+    TRUSTED_LAN("direct-routing"),
+    NAT("nat-traversal");
 
     /** Docker makes bridged packets pass its firewall rules, so hosts get the eBPF cache in every configuration. */
-    private static final ImmutableList<Flag> COMMON = ImmutableList.of(
-            LaunchFlag.ISOLATE_SUBNETS, Features.flagNamed("ebpf").orElseThrow());
+    private static final ImmutableList<String> COMMON = ImmutableList.of(LaunchFlag.ISOLATE_SUBNETS.flagName(), "ebpf");
 
-    private final ImmutableList<Flag> switches;
+    private final ImmutableList<String> switches;
 
-    NamedConfiguration(Flag... switches) {
+    NamedConfiguration(String... switches) {
         this.switches = ImmutableList.copyOf(switches);
     }
 
@@ -36,8 +35,9 @@ enum NamedConfiguration {
     }
 
     NetworkFlags flags(boolean hasPassword) {
-        Map<Flag, String> values = new TreeMap<>(Flag.ORDER);
-        Iterables.concat(COMMON, switches).forEach(flag -> values.put(flag, "true"));
+        Map<Flag, String> values = new TreeMap<>(Flag.order());
+        Iterables.concat(COMMON, switches)
+                .forEach(name -> values.put(Features.flagNamed(name).orElseThrow(), "true"));
         if (hasPassword) {
             values.put(LaunchFlag.ESP_OFFLOAD, "true");
         }

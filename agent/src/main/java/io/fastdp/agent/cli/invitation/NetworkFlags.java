@@ -56,14 +56,14 @@ public record NetworkFlags(Map<Flag, String> values) {
     private static final Set<Flag> EXPLICIT = ImmutableSet.of(LaunchFlag.MIN_PROTOCOL_VERSION, LaunchFlag.RESTRICT_API);
 
     public NetworkFlags {
-        values = ImmutableSortedMap.copyOf(values, Flag.ORDER);
+        values = ImmutableSortedMap.copyOf(values, Flag.order());
     }
 
     private static Set<Flag> shared(FeatureFlag.Scope scope, LaunchFlag... general) {
         Stream<Flag> ofFeatures =
                 Features.flags().filter(flag -> flag instanceof FeatureFlag declared && declared.scope() == scope);
         return Stream.concat(Stream.of(general), ofFeatures)
-                .collect(ImmutableSortedSet.toImmutableSortedSet(Flag.ORDER));
+                .collect(ImmutableSortedSet.toImmutableSortedSet(Flag.order()));
     }
 
     /** Selects the values that differ from the defaults, and the protections that are given explicitly. */
@@ -77,7 +77,7 @@ public record NetworkFlags(Map<Flag, String> values) {
 
     /** Reads the result of {@link #byName}. No other flag is accepted, and no value that would need quotes. */
     static NetworkFlags named(Map<String, String> byName) throws IOException {
-        Map<Flag, String> values = new TreeMap<>(Flag.ORDER);
+        Map<Flag, String> values = new TreeMap<>(Flag.order());
         for (Map.Entry<String, String> each : byName.entrySet()) {
             Preconditions.checkArgument(
                     (each.getKey() + each.getValue()).matches("[\\w.,:/-]*"), "a setting has special characters");

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 public final class FlagValues implements FlagReader {
     private static final Pattern DURATION_PART = Pattern.compile("([0-9.]+)(ns|us|µs|ms|s|m|h)");
 
-    private final Map<Flag, List<String>> set = new TreeMap<>(Flag.ORDER);
-    private final Map<Flag, String> fallback = new TreeMap<>(Flag.ORDER);
+    private final Map<Flag, List<String>> set = new TreeMap<>(Flag.order());
+    private final Map<Flag, String> fallback = new TreeMap<>(Flag.order());
     private final List<SettingWarning> warnings = new ArrayList<>();
     private List<String> peers = List.of();
     private List<String> variablesWithoutEffect = List.of();

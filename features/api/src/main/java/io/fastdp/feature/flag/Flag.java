@@ -6,9 +6,11 @@ import java.util.Locale;
 /** A flag of {@code fastdp launch}. */
 public interface Flag {
     /** The order of the help. */
-    Comparator<Flag> ORDER = Comparator.comparing(Flag::position)
-            .thenComparing(flag -> !(flag instanceof LaunchFlag))
-            .thenComparing(Flag::name);
+    static Comparator<Flag> order() {
+        return Comparator.comparing(Flag::position)
+                .thenComparing(flag -> !(flag instanceof LaunchFlag))
+                .thenComparing(Flag::name);
+    }
 
     /** The type of a flag's value. */
     enum Kind {

@@ -34,7 +34,11 @@ public record ApiRequest(
         return all(name).stream().findFirst();
     }
 
-    /** @throws IllegalArgumentException if the parameter is missing or empty */
+    /**
+     * Returns the first value of a parameter.
+     *
+     * @throws IllegalArgumentException if the parameter is missing or empty
+     */
     public String required(String name) {
         return first(name)
                 .filter(value -> !value.isEmpty())
