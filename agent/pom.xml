@@ -161,11 +161,6 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
     </dependency>
     <dependency>
-      <!-- For 'fastdp policy check' only: the agent never loads it. -->
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>kubernetes</artifactId>
       <type>test-jar</type>

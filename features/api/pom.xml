@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>firewall</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>fastdp-controller</artifactId>
     </dependency>
     <dependency>

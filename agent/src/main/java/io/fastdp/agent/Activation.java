@@ -3,6 +3,7 @@ package io.fastdp.agent;
 import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.HostBridge;
+import io.fastdp.agent.http.HttpApi;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.bridge.UnderlayWatch;
@@ -25,10 +26,10 @@ import org.slf4j.LoggerFactory;
 record Activation(AgentContext agent, AgentCore core) {
     private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
 
-    void run(AdoptedState adopted) throws IOException {
+    void run(AdoptedState adopted, HttpApi api) throws IOException {
         HostBridge host = core.host().bridge();
         List<String> targets = adopted.targets(agent.config.mesh());
-        Node node = new AgentNode(core, agent.config, agent.features.cache());
+        Node node = new AgentNode(agent, core, api);
         agent.features.startups().forEach(each -> each.prepare(node));
         adopted.kernel().takeover().run();
         core.programmer().start(adopted.ipsec());

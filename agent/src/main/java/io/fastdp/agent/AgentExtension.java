@@ -7,12 +7,9 @@ import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
+import io.fastdp.feature.FeatureContext;
 import io.fastdp.ipam.AllocatorStatus;
-import io.fastdp.kubernetes.api.ApiServerClient;
-import io.fastdp.policy.enforcement.PolicyControl;
-import io.fastdp.policy.enforcement.PolicyHost;
 import java.io.Closeable;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,17 +37,14 @@ public interface AgentExtension {
     /** Reports the cluster's Service ranges, at once and after each change. Called before the first allocation. */
     default void reportServiceRanges(ServiceRangeReconciler to) {}
 
-    /**
-     * Starts enforcing network policies, if the extension supports them. Called before the agent attaches its first
-     * pod.
-     */
-    default Optional<PolicyControl> enforce(PolicyHost host) {
-        return Optional.empty();
+    /** What the features may use. Called once in each start of an agent, before it attaches its first pod. */
+    default FeatureContext.Platform platform() {
+        return withoutPolicies("it does not run on Kubernetes, where 'fastdp kube-launch' starts it");
     }
 
-    /** The API server that knows the pods whose primary interfaces this agent makes. */
-    default Optional<ApiServerClient> podApi() {
-        return Optional.empty();
+    /** Returns a platform that has no services. */
+    static FeatureContext.Platform withoutPolicies(String reason) {
+        return new FeatureContext.Platform(List.of(), address -> false, Optional.of(reason));
     }
 
     /** The host's names of the CNI directories, for the doctor's advice. */
@@ -75,16 +69,6 @@ public interface AgentExtension {
         return false;
     }
 
-    /** Explains why network policies are not enforced, as the last clause of a message for the operator. */
-    default String whyUnenforced() {
-        return "it does not run on Kubernetes, where 'fastdp kube-launch' starts it";
-    }
-
-    /** Whether pods may send multicast and broadcast, {@code --allow-mcast}. */
-    default boolean allowsMulticast() {
-        return true;
-    }
-
     /** A service that all pods should reach, if there is any. */
     default Optional<InetSocketAddress> service() {
         return Optional.empty();
@@ -98,10 +82,5 @@ public interface AgentExtension {
     /** Why the running agent is not ready to serve this host yet; empty if it is ready. Any thread may call this. */
     default Optional<Problem> whyNotReady(RouterReport router, Optional<AllocatorStatus> ipam) {
         return Optional.empty();
-    }
-
-    /** Whether an address is in a Service range of Kubernetes. Does not block. */
-    default boolean isServiceAddress(InetAddress address) {
-        return false;
     }
 }

@@ -1,5 +1,6 @@
 package io.fastdp.agent;
 
+import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
@@ -17,8 +18,6 @@ import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.docker.DockerIntegration;
 import io.fastdp.feature.Feature;
-import io.fastdp.policy.enforcement.PolicyControl;
-import io.fastdp.policy.enforcement.PolicyStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,20 +68,15 @@ final class AgentFacade implements AgentControl {
         Optional<DockerIntegration> docker = running.docker();
         RouterReport router = collector.router().report();
         AgentStatus.Host host = collector.host().status();
-        Optional<PolicyStatus> enforced = policies().map(PolicyControl::status);
         Optional<DnsStatus> names = names().map(DnsService::status);
         List<Problem> problems = new ArrayList<>(collector.problems());
         problems.addAll(extension.problems(router));
         names.ifPresent(dns -> problems.addAll(Problem.all(ProblemCode.DNS, dns.problems())));
         docker.ifPresent(it -> problems.addAll(Problem.all(ProblemCode.DOCKER, it.problems())));
         running.cni().flatMap(cni -> cni.refused().problem()).ifPresent(problems::add);
-        Optional<Problem> notReady = collector
-                .host()
-                .notReadyReason()
-                .or(() -> extension.whyNotReady(router, host.ipam()))
-                .or(() -> enforced.flatMap(PolicyStatus::obstacle)
-                        .map(text -> new Problem(ProblemCode.POLICIES_NOT_ENFORCED, text)));
-        return new AgentStatus(
+        Optional<Problem> notReady =
+                collector.host().notReadyReason().or(() -> extension.whyNotReady(router, host.ipam()));
+        return FeatureSnapshot.withHealthOfFeatures(new AgentStatus(
                 version,
                 parts,
                 new AgentStatus.Health(true, notReady, List.copyOf(problems), hang()),
@@ -90,8 +84,7 @@ final class AgentFacade implements AgentControl {
                 collector.router().dataPathReport(),
                 host,
                 collector.features().get().with(docker.flatMap(DockerIntegration::status)),
-                names,
-                enforced);
+                names));
     }
 
     @Override
@@ -112,11 +105,6 @@ final class AgentFacade implements AgentControl {
     }
 
     @Override
-    public Optional<PolicyControl> policies() {
-        return agent.get().flatMap(RunningAgent::policies);
-    }
-
-    @Override
     public <S> Optional<Feature.Instance<S>> instance(Feature<?, S> feature) {
         return agent.get().flatMap(running -> running.features().instance(feature));
     }
@@ -124,16 +112,6 @@ final class AgentFacade implements AgentControl {
     @Override
     public Optional<DnsService> names() {
         return agent.get().flatMap(running -> running.core().host().names());
-    }
-
-    @Override
-    public boolean isServiceAddress(InetAddress address) {
-        return extension.isServiceAddress(address);
-    }
-
-    @Override
-    public String whyUnenforced() {
-        return extension.whyUnenforced();
     }
 
     @Override

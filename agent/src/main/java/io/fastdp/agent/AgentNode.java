@@ -2,11 +2,11 @@ package io.fastdp.agent;
 
 import com.google.common.collect.Maps;
 import io.fastdp.agent.components.AgentCore;
+import io.fastdp.agent.http.HttpApi;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.attach.AttachExecutor;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.ForwardingState;
@@ -22,6 +22,7 @@ import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.List;
@@ -29,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Shows the features their parts of the agent. */
-record AgentNode(AgentCore core, LaunchConfig config, PacketCache cache) implements Node, Node.Network, Node.Host {
+record AgentNode(AgentContext agent, AgentCore core, HttpApi api) implements Node, Node.Network, Node.Host {
     @Override
     public Node.Network network() {
         return this;
@@ -53,6 +54,11 @@ record AgentNode(AgentCore core, LaunchConfig config, PacketCache cache) impleme
     @Override
     public ServiceRangeReconciler services() {
         return core.devices().services();
+    }
+
+    @Override
+    public PacketCache cache() {
+        return agent.features.cache();
     }
 
     @Override
@@ -121,6 +127,29 @@ record AgentNode(AgentCore core, LaunchConfig config, PacketCache cache) impleme
     }
 
     @Override
+    public void rescan(Runnable then) {
+        core.scheduler().run("attached interfaces", () -> {
+            core.host().bridge().search();
+            then.run();
+        });
+    }
+
+    @Override
+    public Optional<HostRulesReconciler> firewall() {
+        return core.host().firewall();
+    }
+
+    @Override
+    public Closeable serveMetrics(int port) throws IOException {
+        return api.serveMetrics(port);
+    }
+
+    @Override
+    public void onPolicyControllerChanged() {
+        core.devices().setup().selector().restartIfWeaveNpcChanged(agent.restart(core.mesh()));
+    }
+
+    @Override
     public AttachExecutor executor() {
         return core.host().executor();
     }
@@ -135,7 +164,7 @@ record AgentNode(AgentCore core, LaunchConfig config, PacketCache cache) impleme
         return core.host()
                 .firewall()
                 .map(HostRulesReconciler::hasPolicyController)
-                .orElse(config.datapath().hooks() == ExternalPolicyMode.ON);
+                .orElse(agent.config.datapath().hooks() == ExternalPolicyMode.ON);
     }
 
     @Override

@@ -45,7 +45,13 @@ final class AgentStartup {
 
         api.startSampling();
         DiagnosticsAssembly.registerRpcHandlers(
-                agent.config, agent.kernel, agent.extension, facade, findings, agent.parts);
+                agent.config,
+                agent.kernel,
+                agent.extension,
+                facade,
+                findings,
+                agent.features.allowsMulticast(),
+                agent.parts);
         agent.parts.add(
                 agent.extension.start(facade, failure -> agent.onEnd.accept(AgentLifecycle.Outcome.failed(failure))));
         return running;
@@ -59,7 +65,7 @@ final class AgentStartup {
             Forwarding forwarding = new ForwardingStage(agent, devices).run(adopted);
             HostServices host = new HostStage(agent, devices, forwarding).run(adopted.attached(), api);
             AgentCore core = new AgentCore(devices, forwarding, host);
-            new Activation(agent, core).run(adopted);
+            new Activation(agent, core).run(adopted, api);
             new Maintenance(agent, core).start();
             return core;
         } catch (IOException | RuntimeException e) {

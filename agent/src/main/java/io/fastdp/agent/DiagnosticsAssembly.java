@@ -2,7 +2,6 @@ package io.fastdp.agent;
 
 import io.fastdp.agent.diagnostics.DockerCheck;
 import io.fastdp.agent.diagnostics.DockerRuntime;
-import io.fastdp.agent.diagnostics.PolicyCounters;
 import io.fastdp.agent.diagnostics.VerifyTargets;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.http.InProcessDoctorClient;
@@ -58,6 +57,7 @@ final class DiagnosticsAssembly {
             AgentExtension extension,
             AgentControl agent,
             DoctorRpcHandler findings,
+            boolean allowsMulticast,
             Closer parts) {
         PeerRpc rpc = agent.peerRpc().orElseThrow();
         HostResourceNames names = HostResourceNames.of(config);
@@ -72,15 +72,14 @@ final class DiagnosticsAssembly {
                 pages,
                 direct));
         ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
-        var served =
-                new FeatureDiagnostics.Agent(kernel, rpc, names.bridge(), docker, tests, extension.allowsMulticast());
+        var served = new FeatureDiagnostics.Agent(kernel, rpc, names.bridge(), docker, tests, allowsMulticast);
         Features.ALL.forEach(feature -> serve(feature, served, agent));
         tests.registerWith(rpc);
         rpc.register(LookupRpcHandler.KIND, new LookupRpcHandler(kernel, names.bridge(), docker));
         rpc.register(NextHopRpcHandler.KIND, new NextHopRpcHandler(pages));
         rpc.register(
                 TraceRpcHandler.KIND,
-                new TraceRpcHandler(kernel, names, config.mesh().port(), docker, PolicyCounters::drops, pages, direct));
+                new TraceRpcHandler(kernel, names, config.mesh().port(), docker, Features::policyDrops, pages, direct));
 
         rpc.register(
                 CaptureRpcHandler.KIND,

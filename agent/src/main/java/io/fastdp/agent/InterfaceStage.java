@@ -5,9 +5,6 @@ import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.HostBridge;
 import io.fastdp.agent.components.HostServices;
 import io.fastdp.agent.http.HttpApi;
-import io.fastdp.agent.policy.PolicyContainers;
-import io.fastdp.agent.policy.PolicyFirewall;
-import io.fastdp.agent.policy.PolicyNetwork;
 import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.HostCollector;
@@ -24,20 +21,17 @@ import io.fastdp.docker.DockerIntegration;
 import io.fastdp.feature.Feature;
 import io.fastdp.feature.FeatureContext;
 import io.fastdp.firewall.HostRulesReconciler;
-import io.fastdp.policy.enforcement.PolicyControl;
-import io.fastdp.policy.enforcement.PolicyHost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last stage of the start: enforces network policies, and opens the interfaces for container runtimes. The service that
+ * The last stage of the start: starts the features that need the platform, such as network policies, and opens the interfaces for container runtimes. The service that
  * attaches containers is created here with all its hooks, so that no container can get ahead of its policies.
  */
 record InterfaceStage(AgentContext agent, AgentCore core) {
@@ -48,50 +42,16 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
 
     RunningAgent run(HttpApi api) throws IOException {
         agent.extension.reportServiceRanges(core.devices().services());
-        Optional<PolicyControl> policies =
-                agent.extension.enforce(policyHost(api)).map(agent.parts::add);
-        AttachmentService attachments = attachments(hooks(policies));
+        FeatureContext.Platform platform =
+                agent.features.startOnPlatform(new AgentNode(agent, core, api), agent.extension.platform());
+        AttachmentService attachments = attachments(hooks(platform));
         Optional<DockerIntegration> docker = startDocker(attachments);
         Optional<RunningAgent.Cni> cni = startCni(attachments);
-        return new RunningAgent(core, attachments, policies, docker, cni, agent.features, status(), this::leave);
+        return new RunningAgent(core, attachments, docker, cni, agent.features, status(), this::leave);
     }
 
-    private PolicyHost policyHost(HttpApi api) {
-        Forwarding forwarding = core.forwarding();
-        Runnable restart = agent.restart(core.mesh());
-        return new PolicyHost(
-                agent.kernel,
-                new PolicyContainers(core.attached(), this::searchContainers),
-                new PolicyNetwork(
-                        core.devices().bridge().type(),
-                        forwarding.allocator(),
-                        agent.config.ipam(),
-                        forwarding.known(),
-                        forwarding.loop()::state,
-                        agent.features.cache()::clear),
-                new PolicyFirewall(
-                        core.host().firewall(),
-                        () -> core.devices().setup().selector().restartIfWeaveNpcChanged(restart)),
-                api::serveMetrics);
-    }
-
-    private void searchContainers(Runnable then) {
-        core.scheduler().run("attached interfaces", () -> {
-            core.host().bridge().search();
-            then.run();
-        });
-    }
-
-    private AttachmentHooks hooks(Optional<PolicyControl> policies) {
+    private AttachmentHooks hooks(FeatureContext.Platform platform) {
         AttachmentHooks hooks = core.host().hooks();
-        if (policies.isPresent()) {
-            PolicyControl enforced = policies.get();
-            hooks = hooks.withAdmission("the pod's network policies", pod -> enforced.admit(pod.hostIndex()));
-        }
-        var platform = new FeatureContext.Platform(
-                Stream.concat(agent.extension.podApi().stream(), policies.stream())
-                        .toList(),
-                agent.extension::isServiceAddress);
         for (Feature.Instance<?> feature : agent.features.instances()) {
             hooks = feature.attachmentHooks(platform, hooks);
         }

@@ -9,7 +9,6 @@ import io.fastdp.cni.RefusedPods;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.docker.DockerIntegration;
 import io.fastdp.ipam.service.AddressControl;
-import io.fastdp.policy.enforcement.PolicyControl;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,6 @@ import java.util.function.Supplier;
 record RunningAgent(
         AgentCore core,
         AttachmentService attachments,
-        Optional<PolicyControl> policies,
         Optional<DockerIntegration> docker,
         Optional<Cni> cni,
         RunningFeatures features,

@@ -6,6 +6,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.CaptureOffloads;
+import io.fastdp.feature.Feature;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.firewall.RulesRemoval;
 import io.fastdp.ipam.journal.WeaveNetExport;
@@ -93,6 +94,10 @@ final class Succession {
     void beforeExit() {
         if (successor == Successor.NONE) {
             successor = extension.beforeExit() ? Successor.WEAVE_NET : Successor.ANY;
+        }
+        if (successor == Successor.WEAVE_NET) {
+            running.get()
+                    .ifPresent(agent -> agent.features().instances().forEach(Feature.Instance::handOverToWeaveNet));
         }
         running.get().map(RunningAgent::core).ifPresent(this::prepare);
     }

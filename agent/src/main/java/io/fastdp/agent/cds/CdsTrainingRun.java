@@ -3,10 +3,12 @@ package io.fastdp.agent.cds;
 import io.fastdp.agent.AgentLifecycle;
 import io.fastdp.agent.cli.Main;
 import io.fastdp.agent.cli.launch.LaunchCommand;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.datapath.SleeveEventAdapter;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
+import io.fastdp.feature.Feature;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -137,6 +139,9 @@ public final class CdsTrainingRun {
             boolean knowEachOther = awaitEstablished() && allocateAddresses() && awaitEndpoint() && readRealKernel();
             attachPod(true);
             KubernetesTraining.run(nodes.get(0).statusPort(), directory);
+            for (Feature<?, ?> feature : Features.ALL) {
+                feature.train();
+            }
             stop();
             launch(); // with what they saved and what the kernels kept
             openSleeve();

@@ -46,15 +46,15 @@ final class CommandCatalog {
                 group("About this program", NodeHelp.PROGRAM));
     }
 
-    /** Inserts the features' commands after the built-in ones that they name. */
+    /** Inserts the features' commands before the built-in ones that they name. */
     private static Group group(String title, List<CommandHelp> builtIn) {
         List<FeatureCommands.Listed> added = Features.commandHelp();
         List<CommandHelp> commands = new ArrayList<>();
         for (CommandHelp command : builtIn) {
-            commands.add(command);
             added.stream()
-                    .filter(each -> each.after().equals(command.command()))
+                    .filter(each -> each.before().equals(command.command()))
                     .forEach(each -> commands.add(each.help()));
+            commands.add(command);
         }
         return new Group(title, commands);
     }

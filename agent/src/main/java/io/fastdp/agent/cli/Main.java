@@ -17,7 +17,6 @@ import io.fastdp.agent.cli.diagnostics.CaptureCommand;
 import io.fastdp.agent.cli.diagnostics.DoctorCommand;
 import io.fastdp.agent.cli.diagnostics.DropsCommand;
 import io.fastdp.agent.cli.diagnostics.EventsCommand;
-import io.fastdp.agent.cli.diagnostics.PolicyCommand;
 import io.fastdp.agent.cli.diagnostics.TraceCommand;
 import io.fastdp.agent.cli.diagnostics.VerifyCommand;
 import io.fastdp.agent.cli.help.BashCompletion;
@@ -209,7 +208,6 @@ public final class Main {
             case DNS_ADD, DNS_REMOVE, DNS_LOOKUP, DNS_ARGS ->
                 new DnsCommands(client(), environment, console).run(command, arguments);
             case IP -> new IpCommand(addresses(), console).run(arguments);
-            case POLICY -> new PolicyCommand(this::client, System.in, console).run(arguments);
             case PS ->
                 new PsCommand(addresses(), AttachedInterfaces.ofHost(), names().ofNode(), console).run(arguments);
             case PRIME -> new IpamRingCommands(addresses(), console).prime(arguments);

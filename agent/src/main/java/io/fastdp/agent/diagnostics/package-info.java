@@ -1,5 +1,5 @@
 /**
- * Connects the diagnostic tools to Docker, Kubernetes and network policy, which the module {@code diagnostics} does not depend on. The
+ * Connects the diagnostic tools to Docker and Kubernetes, which the module {@code diagnostics} does not depend on. The
  * agent and the commands pass these classes to the doctor, the tracer and the container lookup.
  */
 @NullMarked

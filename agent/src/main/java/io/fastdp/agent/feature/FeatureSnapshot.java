@@ -3,6 +3,7 @@ package io.fastdp.agent.feature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.Json;
+import io.fastdp.base.log.Problem;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.Sections;
@@ -26,6 +27,19 @@ public record FeatureSnapshot<S>(Feature<?, S> feature, S snapshot, AgentStatus 
 
     private static <S> Optional<FeatureSnapshot<?>> of(Feature<?, S> feature, AgentStatus status) {
         return status.feature(feature.declaration().snapshot()).map(it -> new FeatureSnapshot<>(feature, it, status));
+    }
+
+    /** Returns a status whose health includes what its features' snapshots show. */
+    public static AgentStatus withHealthOfFeatures(AgentStatus status) {
+        AgentStatus.Health health = status.health();
+        List<Problem> problems = new ArrayList<>();
+        Optional<Problem> notReady = health.notReadyReason();
+        for (FeatureSnapshot<?> each : all(status)) {
+            problems.addAll(each.problems());
+            notReady = notReady.or(each::whyNotReady);
+        }
+        problems.addAll(health.problems());
+        return status.with(new AgentStatus.Health(health.started(), notReady, List.copyOf(problems), health.hang()));
     }
 
     /** The features' sections of the report. */
@@ -53,6 +67,22 @@ public record FeatureSnapshot<S>(Feature<?, S> feature, S snapshot, AgentStatus 
 
     public String summary() {
         return feature.summary(snapshot, status.router());
+    }
+
+    public Map<String, String> serviceLines() {
+        return feature.serviceLines(snapshot);
+    }
+
+    private List<Problem> problems() {
+        return feature.problems(snapshot);
+    }
+
+    private Optional<Problem> whyNotReady() {
+        return feature.whyNotReady(snapshot);
+    }
+
+    public long blockedPackets() {
+        return feature.blockedPackets(snapshot);
     }
 
     public List<MetricSnapshot> metrics() {

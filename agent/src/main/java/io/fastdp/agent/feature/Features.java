@@ -14,13 +14,16 @@ import io.fastdp.feature.flag.Flag;
 import io.fastdp.feature.flag.FlagException;
 import io.fastdp.feature.flag.FlagReader;
 import io.fastdp.feature.flag.LaunchFlag;
+import io.fastdp.feature.http.HttpPath;
 import io.fastdp.fixed.feature.FixedAddressFeature;
 import io.fastdp.flows.feature.FlowsFeature;
+import io.fastdp.flows.feature.RecordedConnections;
 import io.fastdp.guard.GuardFeature;
 import io.fastdp.guests.GuestFeature;
 import io.fastdp.multicast.feature.MulticastFeature;
 import io.fastdp.nat.NatFeature;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.policy.feature.PolicyFeature;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,7 @@ import java.util.stream.Stream;
 public final class Features {
     /** In the order of their start and of their status lines. They are removed in the reverse order. */
     public static final ImmutableList<Feature<?, ?>> ALL = ImmutableList.of(
+            new PolicyFeature(new RecordedConnections()),
             new DirectRoutingFeature(),
             new CacheFeature(),
             new EspOffloadFeature(),
@@ -59,6 +63,11 @@ public final class Features {
         return ALL.stream().flatMap(feature -> feature.declaration().flags().stream());
     }
 
+    /** The flags that an environment variable sets too. */
+    public static Stream<Flag> variables() {
+        return flags().filter(Flag::hasVariable);
+    }
+
     /** The flags of {@code fastdp launch}, in the order of its help. */
     public static List<Flag> allFlags() {
         return Stream.concat(Stream.of(LaunchFlag.values()), flags())
@@ -82,6 +91,21 @@ public final class Features {
                 .flatMap(each -> each.directPaths().stream())
                 .findFirst()
                 .orElse(DirectRouteSource.NONE);
+    }
+
+    /** How many packets network policies have dropped on this node; empty if none is installed. Blocks on the kernel. */
+    public static Optional<Long> policyDrops() {
+        return diagnostics().stream()
+                .flatMap(each -> each.policyDrops().stream())
+                .findFirst();
+    }
+
+    /** Whether a path is that of a {@link HttpPath.Kind#QUERY}. */
+    public static boolean isQuery(String path) {
+        return ALL.stream()
+                .flatMap(feature -> feature.paths().stream())
+                .anyMatch(served -> served.kind() == HttpPath.Kind.QUERY
+                        && served.pattern().matcher(path).matches());
     }
 
     public static List<FeatureCommands.Listed> commandHelp() {

@@ -1,7 +1,9 @@
 package io.fastdp.agent.feature;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.MoreCollectors;
+import com.google.common.collect.Sets;
 import io.fastdp.feature.Feature;
 import io.fastdp.feature.FeatureContext;
 import io.fastdp.feature.Node;
@@ -9,14 +11,17 @@ import io.fastdp.feature.PacketCache;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The features of one agent. One thread starts them; any thread may use those that have started. */
 public final class RunningFeatures {
     private final Map<Feature<?, ?>, Feature.Startup<?>> startups = new LinkedHashMap<>();
+    private final Map<Feature<?, ?>, Feature.Instance<?>> started = new HashMap<>();
     private final PacketCache cache;
     private volatile ImmutableMap<Feature<?, ?>, Feature.Instance<?>> instances = ImmutableMap.of();
 
@@ -39,15 +44,33 @@ public final class RunningFeatures {
     }
 
     public void start(Node node) throws IOException {
-        var started = ImmutableMap.<Feature<?, ?>, Feature.Instance<?>>builder();
         for (var each : startups.entrySet()) {
             each.getValue().start(node).ifPresent(instance -> started.put(each.getKey(), instance));
         }
-        instances = started.buildOrThrow();
+        publish();
+    }
+
+    /** Starts the features that need the platform, and returns it with the services of all features. */
+    public FeatureContext.Platform startOnPlatform(Node node, FeatureContext.Platform platform) {
+        startups.forEach((feature, startup) ->
+                startup.startOnPlatform(node, platform).ifPresent(instance -> started.put(feature, instance)));
+        publish();
+        return platform.with(
+                instances().stream().flatMap(each -> each.services().stream()).toList());
+    }
+
+    private void publish() {
+        instances = Maps.toMap(
+                Sets.filter(startups.keySet(), started::containsKey),
+                feature -> Objects.requireNonNull(started.get(feature)));
         onRoutesChanged(); // The routes may have changed while the features were starting.
     }
 
-    /** The features that are on, in the order of their start. */
+    public boolean allowsMulticast() {
+        return instances().stream().allMatch(Feature.Instance::allowsMulticast);
+    }
+
+    /** The features that are on, in the order of {@link Features#ALL}. */
     public Collection<Feature.Instance<?>> instances() {
         return instances.values();
     }

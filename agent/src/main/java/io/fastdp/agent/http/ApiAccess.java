@@ -1,5 +1,6 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.agent.feature.Features;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.file.IoReason;
 import io.fastdp.diagnostics.drops.DropsRpcHandler;
@@ -48,9 +49,8 @@ final class ApiAccess implements AutoCloseable {
     private static boolean onlyReads(ApiRequest request) {
         return switch (request.path()) {
             case PeerRpcHandler.PATH -> READING_KINDS.containsAll(request.all("kind"));
-            case PolicyHandler.CHECK -> true;
             // Although its method is GET, this request starts the election that divides the address range.
-            default -> request.reads() && !IpamHandler.primes(request.path());
+            default -> (request.reads() && !IpamHandler.primes(request.path())) || Features.isQuery(request.path());
         };
     }
 

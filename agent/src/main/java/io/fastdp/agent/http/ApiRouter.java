@@ -81,7 +81,7 @@ final class ApiRouter {
                 if (isOffered && served.pattern().matcher(path).matches()) {
                     return served.isStatusPage()
                             ? readOnly(request, () -> statusPage(feature, served, request))
-                            : completedFuture(control(feature, served, request));
+                            : control(feature, served, request);
                 }
             }
         }
@@ -99,9 +99,6 @@ final class ApiRouter {
         }
         if (surface.offersControl() && ControlHandler.handles(path)) {
             return actions.answer(request);
-        }
-        if (surface.offersControl() && PolicyHandler.handles(path)) {
-            return PolicyHandler.answer(agent, request);
         }
         if (surface.offersControl() && DnsHandler.handles(path)) {
             return agent.names()
@@ -121,14 +118,14 @@ final class ApiRouter {
                 .orElse(status.health().started() ? served.whenOff() : ApiResponse.starting());
     }
 
-    private ApiResponse control(Feature<?, ?> feature, HttpPath served, ApiRequest request) {
+    private CompletionStage<ApiResponse> control(Feature<?, ?> feature, HttpPath served, ApiRequest request) {
         if (request.crossOrigin()) {
-            return ApiResponse.refusedToWebPages();
+            return completedFuture(ApiResponse.refusedToWebPages());
         }
         if (agent.attachments().isEmpty()) {
-            return ApiResponse.starting();
+            return completedFuture(ApiResponse.starting());
         }
-        return agent.instance(feature).map(it -> it.answer(request)).orElse(served.whenOff());
+        return agent.instance(feature).map(it -> it.answer(request)).orElseGet(() -> completedFuture(served.whenOff()));
     }
 
     /**

@@ -1,11 +1,12 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.http.HttpConnection.Deadline.Phase;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.feature.http.ApiResponse.Part;
-import io.fastdp.policy.explain.PolicyQueries;
+import io.fastdp.feature.http.HttpPath;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -35,6 +36,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -361,23 +363,22 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /**
-     * Aggregates the body of a policy check, which has a higher size limit, and passes other requests to the next
+     * Aggregates the body of a feature's query, which has a higher size limit, and passes other requests to the next
      * handler. An oversized body is rejected with 413 as soon as its length is known.
      */
-    static final class PolicyBodyAggregator extends HttpObjectAggregator {
-        private boolean isPolicyCheck;
+    static final class QueryBodyAggregator extends HttpObjectAggregator {
+        private boolean isQuery;
 
-        PolicyBodyAggregator() {
-            super(PolicyQueries.MAX_REQUEST_SIZE, true);
+        QueryBodyAggregator() {
+            super(HttpPath.MAX_QUERY_SIZE, true);
         }
 
         @Override
         public boolean acceptInboundMessage(Object message) throws Exception {
             if (message instanceof HttpRequest request) {
-                String uri = request.uri();
-                isPolicyCheck = uri.equals(PolicyHandler.CHECK) || uri.startsWith(PolicyHandler.CHECK + "?");
+                isQuery = Features.isQuery(new QueryStringDecoder(request.uri()).rawPath());
             }
-            return isPolicyCheck && super.acceptInboundMessage(message);
+            return isQuery && super.acceptInboundMessage(message);
         }
     }
 
@@ -416,7 +417,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                             .setMaxHeaderSize(MAX_HEADERS)
                             .setMaxChunkSize(MAX_CHUNK)));
             if (surface.offersControl()) {
-                channel.pipeline().addLast(new HttpConnection.PolicyBodyAggregator());
+                channel.pipeline().addLast(new HttpConnection.QueryBodyAggregator());
             }
             channel.pipeline()
                     .addLast(new HttpObjectAggregator(MAX_BODY, true))

@@ -10,7 +10,6 @@ import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.feature.Metrics;
 import io.fastdp.ipam.AllocatorStatus;
-import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.sleeve.forwarder.SleeveCounters.Traffic;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
@@ -19,15 +18,12 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPoin
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
-import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -86,7 +82,6 @@ final class MetricsPage {
                 "fastdp_task_failures",
                 "Failures of the features' background tasks.",
                 Metrics.by("task", status.features().failures())));
-        status.policies().ifPresent(page::policies);
         status.names().ifPresent(names -> page.gauge("weave_dns_entries", "Number of DNS entries.", names.own()));
         page.process(process);
         return page.print();
@@ -209,78 +204,6 @@ final class MetricsPage {
                 "reason",
                 sleeve.links());
         counter("fastdp_sleeve_drops", "Frames and packets that sleeve dropped, by reason.", "reason", sleeve.drops());
-    }
-
-    private void policies(PolicyStatus policies) {
-        PolicyStatus.Counts counts = policies.counts();
-        gauge("fastdp_policies", "Network policies of the cluster.", policies.policies());
-        gauge("fastdp_policies_isolating", "Network policies that isolate a pod of this node.", policies.isolating());
-        gauge(
-                "fastdp_policies_in_force",
-                "Whether network policies are enforced on this node (1) or not (0).",
-                policies.obstacle().isEmpty() ? 1 : 0);
-        gauge("fastdp_policy_mistakes", "Errors in network policies.", policies.errors());
-        gauge("fastdp_policy_pods_waiting", "New pods that wait for their policies.", policies.waiting());
-        counter("fastdp_policy_changes", "Policy table updates that the kernel accepted.", counts.changes());
-        counter("fastdp_policy_refusals", "Policy table updates that the kernel rejected.", counts.refusals());
-        counter(
-                "fastdp_policy_repairs",
-                "Changes to policy tables by other programs that were reverted.",
-                counts.repairs());
-        counter("fastdp_policy_faults", "Attempts to enforce policies that failed.", counts.faults());
-        counter(
-                "fastdp_policy_dropped_packets",
-                "Packets that policies dropped, by reason.",
-                "reason",
-                counts.dropped());
-        clusterPolicies(counts);
-        weaveNpcMetrics(counts);
-    }
-
-    private void clusterPolicies(PolicyStatus.Counts counts) {
-        Map<Labels, Long> denied = new HashMap<>();
-        counts.denied()
-                .forEach((rule, count) -> denied.put(
-                        Labels.of(
-                                "tier",
-                                rule.tier(),
-                                "policy",
-                                rule.policy(),
-                                "direction",
-                                rule.direction(),
-                                "rule",
-                                rule.rule()),
-                        count));
-        metrics.add(Metrics.counter(
-                "fastdp_policy_denied_connections",
-                "Connection attempts that cluster policies denied, by rule.",
-                denied));
-        gauge(
-                "fastdp_policy_name_addresses",
-                "Addresses that rules with domainNames allow.",
-                counts.names().addresses());
-        counter(
-                "fastdp_policy_name_evictions",
-                "Addresses of domainNames that were forgotten early, because their table was full.",
-                counts.names().evictions());
-    }
-
-    private void weaveNpcMetrics(PolicyStatus.Counts counts) {
-        Map<Labels, Long> blocked = new HashMap<>();
-        counts.blocked().forEach((port, count) -> {
-            String protocol = port.protocol().toLowerCase(Locale.ROOT);
-            blocked.put(Labels.of("dport", String.valueOf(port.port()), "protocol", protocol), count);
-        });
-        metrics.add(Metrics.counter(
-                "weavenpc_blocked_connections", "Connection attempts blocked by policy controller.", blocked));
-        // The name of a counter would end with _total.
-        metrics.add(UnknownSnapshot.builder()
-                .name("weavenpc_policy_enforcement_errors")
-                .help("Errors encountered while enforcing policies.")
-                .dataPoint(UnknownDataPointSnapshot.builder()
-                        .value((double) counts.refusals() + counts.faults())
-                        .build())
-                .build());
     }
 
     private void traffic(String name, String help, AgentCounters.Sleeve sleeve, ToLongFunction<Traffic> value) {

@@ -9,7 +9,6 @@ import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.host.DeviceCounters;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
-import io.fastdp.policy.enforcement.PolicyStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,10 +76,9 @@ public record MetricsSample(
                 sleeve,
                 broken,
                 octets(status),
-                status.policies()
-                        .map(PolicyStatus::counts)
-                        .map(counts -> sum(counts.dropped()))
-                        .orElse(0L),
+                FeatureSnapshot.all(status).stream()
+                        .mapToLong(FeatureSnapshot::blockedPackets)
+                        .sum(),
                 counters.upcalls().lost()
                         + FULL_QUEUES.stream()
                                 .mapToLong(reason -> drops.getOrDefault(reason, 0L))
@@ -102,10 +100,6 @@ public record MetricsSample(
             octets.keySet().removeAll(Set.of("received", "sent")); // A part of the traffic would pass for all of it.
         }
         return octets;
-    }
-
-    private static long sum(Map<String, Long> counts) {
-        return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** The overlay of an established connection; otherwise the connection's state. */

@@ -12,14 +12,11 @@ import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.docker.DockerStatus;
 import io.fastdp.ipam.AllocatorStatus;
-import io.fastdp.policy.blocked.BlockedPort;
-import io.fastdp.policy.enforcement.PolicyStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -27,9 +24,6 @@ import java.util.stream.Stream;
 
 /** Builds the JSON data that the web status page displays. Times are Unix time in seconds. */
 record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings findings) {
-    /** How many of the most frequently blocked ports are listed. */
-    private static final int PORTS = 10;
-
     /** @param hang present if the agent is hung and must be restarted */
     ObjectNode all(Optional<String> hang, Instant now) {
         RouterReport.Settings settings = status.router().settings();
@@ -56,7 +50,6 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
 
         status.feature(DockerStatus.class)
                 .ifPresent(docker -> all.putPOJO("networks", new WebPageNetworks(status, docker).all()));
-        status.policies().ifPresent(policies -> all.putPOJO("policies", policies(policies)));
         return all;
     }
 
@@ -139,35 +132,5 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
                 .put("size", ipam.rangeSize())
                 .put("used", ipam.active())
                 .put("waiting", ipam.pendingAllocates().size());
-    }
-
-    private static ObjectNode policies(PolicyStatus policies) {
-        PolicyStatus.Counts counts = policies.counts();
-        return Json.object()
-                .put("summary", policies.described())
-                .put("all", policies.policies())
-                .put("isolating", policies.isolating())
-                .putPOJO("mistakes", policies.errors())
-                .putPOJO(
-                        "dropped",
-                        counts.dropped().entrySet().stream()
-                                .filter(entry -> entry.getValue() > 0)
-                                .sorted(Map.Entry.<String, Long>comparingByValue()
-                                        .reversed())
-                                .map(entry -> Json.object()
-                                        .put("reason", entry.getKey())
-                                        .put("packets", entry.getValue()))
-                                .toList())
-                .putPOJO(
-                        "blocked",
-                        counts.blocked().entrySet().stream()
-                                .sorted(Map.Entry.<BlockedPort, Long>comparingByValue()
-                                        .reversed())
-                                .limit(PORTS)
-                                .map(entry -> Json.object()
-                                        .put("protocol", entry.getKey().protocol())
-                                        .put("port", entry.getKey().port())
-                                        .put("connections", entry.getValue()))
-                                .toList());
     }
 }

@@ -4,7 +4,6 @@ import io.fastdp.agent.AgentExtension;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.NodeList;
 import io.fastdp.kubernetes.peers.ListedPeer;
-import io.fastdp.policy.enforcement.PolicyOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +53,7 @@ public interface KubernetesClusterClient {
      * @param onRollback runs once when the agent exits, if Weave Net is started next
      * @param initialTargets the targets of {@link #others} with which the agent starts; empty if it starts with saved
      *     addresses instead
-     * @param policies options for enforcing network policies; empty if this process does not enforce them
+     * @param enforces whether this process enforces network policies
      * @param services the Service ranges, which the extension keeps up to date
      */
     AgentExtension extension(
@@ -64,7 +63,7 @@ public interface KubernetesClusterClient {
             Step onNetwork,
             Step onRollback,
             Optional<List<String>> initialTargets,
-            Optional<PolicyOptions> policies,
+            boolean enforces,
             ServiceRangeDiscovery services);
 
     /** Creates the services that run beside the agent of a secondary network. {@link #extension} has the details. */

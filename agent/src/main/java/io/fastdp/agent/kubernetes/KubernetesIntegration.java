@@ -4,7 +4,6 @@ import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.diagnostics.KubeletReportCheck;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
@@ -13,6 +12,7 @@ import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.feature.FeatureContext;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.Timing;
@@ -27,14 +27,9 @@ import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.kubernetes.peers.PeerList;
 import io.fastdp.kubernetes.watch.ClusterWatch;
 import io.fastdp.netlink.InetAddressText;
-import io.fastdp.policy.enforcement.PolicyAgent;
-import io.fastdp.policy.enforcement.PolicyControl;
-import io.fastdp.policy.enforcement.PolicyHost;
-import io.fastdp.policy.enforcement.PolicyOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -59,9 +54,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects an agent to its Kubernetes cluster. Before the agent starts, this class queries the API server for the other
- * nodes. Afterwards it runs three services: the {@code PeerListReconciler}, which keeps the cluster's list of peers in
- * step with its nodes, the {@link BridgeAddressTask}, which gives the bridge its address, and network policy
- * enforcement.
+ * nodes. Afterwards it runs two services: the {@code PeerListReconciler}, which keeps the cluster's list of peers in
+ * step with its nodes, and the {@link BridgeAddressTask}, which gives the bridge its address.
  */
 public final class KubernetesIntegration implements KubernetesClusterClient {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
@@ -227,9 +221,9 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             Step onNetwork,
             Step onRollback,
             Optional<List<String>> targets,
-            Optional<PolicyOptions> enforced,
+            boolean enforces,
             ServiceRangeDiscovery services) {
-        return new Extension(self, membership, exposed, onNetwork, onRollback, targets, enforced, services);
+        return new Extension(self, membership, exposed, onNetwork, onRollback, targets, enforces, services);
     }
 
     @Override
@@ -246,12 +240,11 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         private final Step onNetwork;
         private final Step onRollback;
         private final Optional<List<String>> targets;
-        private final Optional<PolicyOptions> enforced;
+        private final boolean enforces;
         private final ServiceRangeDiscovery services;
         private final AtomicReference<@Nullable LocalAgentAdapter> ours = new AtomicReference<>();
-        private final AtomicReference<@Nullable PolicyAgent> policies = new AtomicReference<>();
         private final RollbackCheck rollback;
-        /** The present agent's watch, from the start of policy enforcement on. */
+        /** The present agent's watch, which its features share. */
         private final AtomicReference<@Nullable ClusterWatch> watched = new AtomicReference<>();
 
         Extension(
@@ -261,7 +254,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
                 Step onNetwork,
                 Step onRollback,
                 Optional<List<String>> targets,
-                Optional<PolicyOptions> enforced,
+                boolean enforces,
                 ServiceRangeDiscovery services) {
             this.self = self;
             this.membership = membership;
@@ -269,24 +262,14 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             this.onNetwork = onNetwork;
             this.onRollback = onRollback;
             this.targets = targets;
-            this.enforced = enforced;
+            this.enforces = enforces;
             this.services = services;
             this.rollback = new RollbackCheck(api, membership.dbPrefix());
         }
 
         @Override
-        public boolean allowsMulticast() {
-            return enforced.map(PolicyOptions::allowMulticast).orElse(true);
-        }
-
-        @Override
         public Optional<InetSocketAddress> service() {
             return api.service();
-        }
-
-        @Override
-        public boolean isServiceAddress(InetAddress address) {
-            return services.contains(address);
         }
 
         @Override
@@ -302,11 +285,6 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         }
 
         @Override
-        public Optional<ApiServerClient> podApi() {
-            return Optional.of(api);
-        }
-
-        @Override
         public CniDirectories cniDirectories() {
             return cni;
         }
@@ -317,41 +295,23 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         }
 
         @Override
-        public Optional<PolicyControl> enforce(PolicyHost host) {
-            if (enforced.isEmpty()) {
-                return Optional.empty();
-            }
+        public FeatureContext.Platform platform() {
             ClusterWatch watch = new ClusterWatch(api);
             watched.set(watch);
-            PolicyAgent started = PolicyAgent.start(
-                    self.nodeName(),
-                    enforced.get(),
-                    host,
-                    watch,
-                    api,
-                    AgentFile.CLUSTER_POLICIES.path(membership.dbPrefix()));
-            policies.set(started);
-            Threads.start("fastdp-next", () -> recordPermission(rollback));
-            return Optional.of(started);
+            if (enforces) {
+                Threads.start("fastdp-next", () -> recordPermission(rollback));
+            }
+            return new FeatureContext.Platform(
+                    List.of(api, watch, self),
+                    services::contains,
+                    enforces
+                            ? Optional.empty()
+                            : Optional.of("EXPECT_NPC is 0, or --expect-npc leaves them to another controller"));
         }
 
-        @Override
-        public String whyUnenforced() {
-            return "EXPECT_NPC is 0, or --expect-npc leaves them to another controller";
-        }
-
-        /**
-         * Weave Net's controller does not know the agent's tables, so they are handed over if Weave Net is started
-         * next.
-         */
         @Override
         public boolean beforeExit() {
             boolean isWeaveNet = isWeaveNetNext(rollback);
-            PolicyAgent present = policies.get();
-            if (isWeaveNet && present != null && present.hasTables()) {
-                LOG.info("Handing network policies over to {}, which starts next", PolicyAgent.OTHER_CONTROLLER);
-                present.handOver();
-            }
             if (isWeaveNet) {
                 try {
                     onRollback.run();

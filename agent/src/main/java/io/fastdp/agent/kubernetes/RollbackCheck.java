@@ -2,10 +2,10 @@ package io.fastdp.agent.kubernetes;
 
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.AtomicFile;
+import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
-import io.fastdp.policy.enforcement.PolicyAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ record RollbackCheck(ApiServerClient api, String dbPrefix) {
     /** Whether Weave Net is started next; false if that cannot be determined. */
     boolean isWeaveNetNext() {
         try {
-            return api.nextContainers().contains(PolicyAgent.OTHER_CONTROLLER);
+            return api.nextContainers().contains(ExternalPolicyMode.CONTROLLER);
         } catch (ApiException e) {
             LOG.debug("Cannot read the DaemonSet to detect a rollback: {}", e.getMessage());
             return e.isForbidden() && lostOnlyDaemonSetPermission();

@@ -4,6 +4,7 @@ import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.feature.FeatureContext;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.kubernetes.Timing;
@@ -61,8 +62,8 @@ final class SecondaryExtension implements AgentExtension {
     }
 
     @Override
-    public String whyUnenforced() {
-        return "it runs a secondary network, to which they do not apply";
+    public FeatureContext.Platform platform() {
+        return AgentExtension.withoutPolicies("it runs a secondary network, to which they do not apply");
     }
 
     @Override

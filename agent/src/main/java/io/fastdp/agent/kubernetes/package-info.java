@@ -1,5 +1,5 @@
 /**
- * Runs an agent on a Kubernetes node: peer discovery, the bridge's address, node readiness and network policies. Loaded
+ * Runs an agent on a Kubernetes node: peer discovery, the bridge's address and node readiness. Loaded
  * only by {@code kube-launch}. Begin at {@link io.fastdp.agent.kubernetes.KubernetesIntegration}.
  */
 @NullMarked

@@ -7,7 +7,6 @@ import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.feature.Feature;
 import io.fastdp.ipam.service.AddressControl;
-import io.fastdp.policy.enforcement.PolicyControl;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -35,19 +34,9 @@ public interface AgentControl {
         return attachments().flatMap(AttachmentService::addresses);
     }
 
-    /** Network policies, if this agent enforces them. */
-    default Optional<PolicyControl> policies() {
-        return Optional.empty();
-    }
-
     /** The name server, if it is on. */
     default Optional<DnsService> names() {
         return Optional.empty();
-    }
-
-    /** Why this agent enforces no network policies, as the end of a message for the operator. */
-    default String whyUnenforced() {
-        return "this feature is off";
     }
 
     /** The client for RPC requests to other nodes; empty while the agent is starting. */
@@ -99,11 +88,6 @@ public interface AgentControl {
 
     /** Detaches such a bridge; false if it was not attached. */
     CompletionStage<Boolean> detachBridge(String otherBridge);
-
-    /** Whether an address is in a Service range of Kubernetes. Does not block. */
-    default boolean isServiceAddress(InetAddress address) {
-        return false;
-    }
 
     /** Returns empty if the feature is off, and until the agent has started. */
     default <S> Optional<Feature.Instance<S>> instance(Feature<?, S> feature) {

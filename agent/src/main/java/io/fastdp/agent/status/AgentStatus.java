@@ -10,7 +10,6 @@ import io.fastdp.dns.DnsStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.policy.enforcement.PolicyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
  * @param parts the names of the agent's bridge and datapath, and the path prefix of its state files
  * @param router this node's view of the mesh: its peers, routes and connections
  * @param names the state of the DNS server, if it is on
- * @param policies Kubernetes' network policies, if the agent enforces them
  */
 public record AgentStatus(
         String version,
@@ -34,8 +32,7 @@ public record AgentStatus(
         DataPathReport dataPath,
         Host host,
         Features features,
-        Optional<DnsStatus> names,
-        Optional<PolicyStatus> policies) {
+        Optional<DnsStatus> names) {
 
     /**
      * What is wrong with the agent.
@@ -96,8 +93,11 @@ public record AgentStatus(
                 new DataPathReport(DataPathReport.Type.UNKNOWN, List.of()),
                 new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), false),
                 new Features(List.of(), Map.of()),
-                Optional.empty(),
                 Optional.empty());
+    }
+
+    public AgentStatus with(Health other) {
+        return new AgentStatus(version, parts, other, router, dataPath, host, features, names);
     }
 
     /** If this is false, the status pages answer 503. */

@@ -44,8 +44,6 @@ public final class ProblemCollector {
         unconnected(status.router().connections(), error, all);
         sleeveFallbacks(status.router().connections(), all);
         status.host().ipam().ifPresent(ipam -> addresses(ipam, status.health().notReadyReason(), all));
-        status.policies()
-                .ifPresent(policies -> all.addAll(Problem.all(ProblemCode.NETWORK_POLICY, policies.problems())));
         status.host()
                 .rules()
                 .filter(rules -> !rules.problem().isEmpty())

@@ -11,11 +11,13 @@ import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.feature.Feature;
 import io.fastdp.ipam.service.AddressControl;
-import io.fastdp.policy.enforcement.PolicyControl;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +35,7 @@ final class FakeAgentControl implements AgentControl {
     volatile AgentCounters counters = AgentCounters.ZERO;
 
     Optional<AddressControl> addresses = Optional.empty();
-    Optional<PolicyControl> policies = Optional.empty();
+    final Map<Class<?>, Feature.Instance<?>> instances = new HashMap<>();
 
     Optional<PeerRpc> peerRpc = Optional.empty();
     List<Attachment> containers = List.of();
@@ -62,8 +64,9 @@ final class FakeAgentControl implements AgentControl {
     }
 
     @Override
-    public Optional<PolicyControl> policies() {
-        return policies;
+    @SuppressWarnings("unchecked") // Each test pairs a feature with its own instance.
+    public <S> Optional<Feature.Instance<S>> instance(Feature<?, S> feature) {
+        return Optional.ofNullable((Feature.Instance<S>) instances.get(feature.getClass()));
     }
 
     @Override

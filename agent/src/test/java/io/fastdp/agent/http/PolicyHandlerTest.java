@@ -2,8 +2,15 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.status.StatusBuilder;
+import io.fastdp.feature.Feature;
+import io.fastdp.feature.http.ApiRequest;
+import io.fastdp.feature.http.ApiResponse;
+import io.fastdp.flows.feature.RecordedConnections;
+import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.policy.explain.KnownCluster;
+import io.fastdp.policy.explain.PolicyQueries;
+import io.fastdp.policy.feature.PolicyFeature;
+import io.fastdp.policy.feature.PolicyHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -12,11 +19,29 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PolicyHandlerTest {
     private final FakeAgentControl agent = new FakeAgentControl();
-    private final KnownCluster cluster = new KnownCluster();
+
+    @BeforeEach
+    void enforcePolicies() {
+        var handler =
+                new PolicyHandler(new PolicyQueries(new KnownCluster(), address -> false), new RecordedConnections());
+        agent.instances.put(PolicyFeature.class, new Feature.Instance<PolicyStatus>() {
+            @Override
+            public CompletionStage<ApiResponse> answer(ApiRequest request) {
+                return handler.answer(request);
+            }
+
+            @Override
+            public Optional<PolicyStatus> snapshot() {
+                return Optional.empty();
+            }
+        });
+    }
 
     private String ask(ListenerRole surface, String request) {
         ApiRouter router = ApiFixtures.router(agent);
@@ -46,8 +71,6 @@ class PolicyHandlerTest {
 
     @Test
     void questionsAreAnsweredAsTextAndAsJson() {
-        agent.policies = Optional.of(cluster);
-
         assertThat(get("/policy")).startsWith("HTTP/1.1 200 ").contains("Network policies on node n1: in force\n");
         assertThat(get("/policy/explain?source=web-0&destination=db-0&port=sql&json=true"))
                 .contains("content-type: application/json\r\n", "{\"verdict\":\"allowed\"", "\"port\":\"5432/tcp\"");
@@ -57,7 +80,6 @@ class PolicyHandlerTest {
 
     @Test
     void policiesMayBeLargerThanOtherBodies() {
-        agent.policies = Optional.of(cluster);
         String large = "x".repeat(200_000);
 
         assertThat(check("{\"items\":[{\"metadata\":{\"namespace\":\"shop\",\"name\":\"a\"},\"spec\":{\"x\":\"" + large
@@ -73,8 +95,6 @@ class PolicyHandlerTest {
 
     @Test
     void wrongQuestionIsOneLineWithoutControlCharacters() {
-        agent.policies = Optional.of(cluster);
-
         assertThat(get("/policy/explain?source=%1b%5b2J%0aHTTP&destination=db-0&port=80"))
                 .startsWith("HTTP/1.1 400 ")
                 .endsWith("\r\n\r\nno pod is named \"\\x1b[2J\\nHTTP\": 'kubectl get pods -A' lists them, and anything"
@@ -87,16 +107,10 @@ class PolicyHandlerTest {
     }
 
     @Test
-    void agentThatEnforcesNoneSaysSo() {
-        assertThat(get("/policy"))
-                .startsWith("HTTP/1.1 404 ")
-                .contains("enforces no network policies: this feature is off");
-        agent.status = StatusBuilder.STARTING;
-        assertThat(get("/policy")).startsWith("HTTP/1.1 503 ").contains("'fastdp status' says why");
+    void statusAddressAndWebPagesAreRefused() {
         assertThat(ask(ListenerRole.STATUS, "GET /policy HTTP/1.0\r\n\r\n"))
                 .startsWith("HTTP/1.1 404 ")
                 .endsWith("404 page not found\n");
-        agent.policies = Optional.of(cluster);
         assertThat(ask(ListenerRole.CONTROL, "GET /policy HTTP/1.0\r\nOrigin: http://x\r\n\r\n"))
                 .startsWith("HTTP/1.1 403 ");
     }

@@ -183,7 +183,7 @@ class KubernetesIntegrationTest {
                         () -> {},
                         () -> {},
                         Optional.of(List.of()),
-                        Optional.empty(),
+                        false,
                         new ServiceRangeDiscovery(
                                 new LaunchConfig.Ipam(
                                         Optional.empty(),

@@ -66,8 +66,7 @@ public final class CapturedReport {
                         new DataPathReport(DataPathReport.Type.OPENVSWITCH, List.of()),
                         ready.host(),
                         ready.features(),
-                        ready.names(),
-                        ready.policies()))
+                        ready.names()))
                 .peers(counted)
                 .build();
     }

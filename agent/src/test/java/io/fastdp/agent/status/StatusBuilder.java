@@ -14,7 +14,6 @@ import io.fastdp.dns.DnsStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
-import io.fastdp.policy.enforcement.PolicyStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,6 @@ public final class StatusBuilder {
     private final Map<Class<?>, Object> features = new HashMap<>();
     private Map<String, Long> failures = Map.of();
     private Optional<DnsStatus> names;
-    private Optional<PolicyStatus> policies;
     private Optional<RouterReport.PodMtu> podMtu;
     private AgentStatus.Health health;
     private DataPathReport dataPath;
@@ -52,7 +50,6 @@ public final class StatusBuilder {
         rules = base.host().rules();
         base.features().snapshots().forEach(this::with);
         names = base.names();
-        policies = base.policies();
         podMtu = base.router().podMtu();
         health = base.health();
         dataPath = base.dataPath();
@@ -108,11 +105,6 @@ public final class StatusBuilder {
 
     public StatusBuilder with(DnsStatus value) {
         names = Optional.of(value);
-        return this;
-    }
-
-    public StatusBuilder with(PolicyStatus value) {
-        policies = Optional.of(value);
         return this;
     }
 
@@ -197,8 +189,7 @@ public final class StatusBuilder {
                 dataPath,
                 new AgentStatus.Host(base.host().role(), ipam, ipv6, base.host().formerIpv6(), rules, false),
                 new AgentStatus.Features(List.copyOf(features.values()), failures),
-                names,
-                policies);
+                names);
     }
 
     public static PeerReport peer(String name, String nickName, List<PeerReport.Link> links) {

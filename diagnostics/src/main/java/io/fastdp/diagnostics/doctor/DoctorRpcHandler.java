@@ -21,7 +21,7 @@ public final class DoctorRpcHandler implements RpcHandler<DoctorRpcHandler.Reque
     public static final RpcKind<Request, Response> KIND =
             RpcKind.of("doctor", RpcKind.Access.MEMBERS, Request.class, Response.class);
 
-    /** The requester's timeout in milliseconds.  */
+    /** The requester's timeout in milliseconds. */
     public record Request(Optional<Integer> within) implements JsonRecord {
         public static Request of(DoctorTimeout timeout) {
             return new Request(Optional.of((int) timeout.otherNodes().toMillis()));

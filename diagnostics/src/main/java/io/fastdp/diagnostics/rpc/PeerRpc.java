@@ -214,7 +214,7 @@ public final class PeerRpc implements AutoCloseable {
                         peer,
                         Outcome.LATE,
                         Detail.UNACKNOWLEDGED,
-                        time + ": it or a relay is busy, its agent hangs, or its fastdp is too old");
+                        time + ": it is cut off, its agent hangs, or it or a relay is busy");
     }
 
     static Duration bounded(Duration maxWait) {

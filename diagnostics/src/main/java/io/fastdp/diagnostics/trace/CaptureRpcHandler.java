@@ -34,7 +34,7 @@ public record CaptureRpcHandler(NetlinkKernel kernel, HostResourceNames parts, S
     private static final int SNAP = 160;
     private static final int MAX_MILLIS = 40_000;
 
-    /** What to capture, within the limits of a remote capture. Older versions do not send {@code packets}. */
+    /** What to capture, within the limits of a remote capture. A request without {@code packets} gets the most. */
     public record Request(String pod, Optional<String> other, int protocol, int port, long milliseconds, long packets)
             implements JsonRecord {
         public Request {

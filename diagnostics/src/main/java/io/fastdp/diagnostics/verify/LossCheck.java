@@ -26,8 +26,7 @@ import java.util.stream.Stream;
  * @param directions how many directions were measured
  * @param lossy those that lost a probe, the worst first
  * @param notMeasured the nodes that did not take part, each with the reason
- * @param failed those of them that make the run inconclusive. The refusal of an earlier release does not, so that the
- *     command can check each step of a rolling upgrade
+ * @param failed those of them that make the run inconclusive. A node that does not know the request does not
  */
 public record LossCheck(
         int probes,

@@ -270,7 +270,7 @@ class PeerRpcTest {
 
         assertThat(answer.outcome()).isEqualTo(Outcome.LATE);
         assertThat(answer.detail()).isEqualTo(RpcResult.Detail.UNACKNOWLEDGED);
-        assertThat(answer.reason()).contains("0.1 s", "too old");
+        assertThat(answer.reason()).contains("0.1 s", "it is cut off");
     }
 
     @Test

@@ -19,6 +19,8 @@ import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +35,7 @@ public interface Feature<C extends Record, S> extends FeatureStatus<S> {
      * What the command line and the status pages know about a feature.
      *
      * @param label begins its line in {@code fastdp status}
-     * @param flags each is also set by the variable of the same name; none if the feature is always on
+     * @param flags none if the feature is always on
      * @param whyNotSecondary why a secondary network refuses the first flag; empty if it does not
      */
     record Declaration<C, S>(
@@ -62,6 +64,9 @@ public interface Feature<C extends Record, S> extends FeatureStatus<S> {
     default FeatureCommands commands() {
         return FeatureCommands.NONE;
     }
+
+    /** Exercises the code that a simulated agent does not reach, so that the class data archive includes it. */
+    default void train() throws IOException {}
 
     /** Removes the feature's kernel state that is in no registered nftables table, and names it for the operator. */
     default List<String> remove(NetlinkKernel kernel) throws IOException {
@@ -108,12 +113,27 @@ public interface Feature<C extends Record, S> extends FeatureStatus<S> {
          * feature is off.
          */
         Optional<Instance<S>> start(Node node) throws IOException;
+
+        /** Like {@link #start}, for a feature that needs the platform. Called before any container can be attached. */
+        default Optional<Instance<S>> startOnPlatform(Node node, FeatureContext.Platform platform) {
+            return Optional.empty();
+        }
     }
 
     /** A feature that runs in one agent. */
     @FunctionalInterface
     interface Instance<S> {
         default void onMeshStarted() {}
+
+        /** What other features may find with {@link FeatureContext.Platform#service}. */
+        default List<?> services() {
+            return List.of();
+        }
+
+        /** False if the feature drops all multicast of this node's containers. */
+        default boolean allowsMulticast() {
+            return true;
+        }
 
         /** Called before any container can be attached. Returns the hooks with those that this feature has in an attachment. */
         default AttachmentHooks attachmentHooks(FeatureContext.Platform platform, AttachmentHooks hooks) {
@@ -123,12 +143,15 @@ public interface Feature<C extends Record, S> extends FeatureStatus<S> {
         /** Called on any thread when the node leaves the network permanently. */
         default void leave() {}
 
+        /** Called before the process exits, if Kubernetes starts Weave Net next. Takes a few seconds at most. */
+        default void handOverToWeaveNet() {}
+
         /** Reports a change of the mesh or of the forwarding state, on any thread. Must not block. */
         default void onRoutesChanged() {}
 
         /** Answers a request for one of the feature's {@link Feature#paths} that is no status page. Must not block. */
-        default ApiResponse answer(ApiRequest request) {
-            return ApiResponse.notFound();
+        default CompletionStage<ApiResponse> answer(ApiRequest request) {
+            return CompletableFuture.completedFuture(ApiResponse.notFound());
         }
 
         /** Returns empty if there is nothing to show. Called on any thread; must not block. */

@@ -33,8 +33,8 @@ public interface FeatureCommands {
         ContainerDirectory containersOfNetwork() throws IOException;
     }
 
-    /** A command of the feature's own, which the help lists after a built-in one. */
-    record Listed(Command after, CommandHelp help) {}
+    /** A command of the feature's own, which the help lists before a built-in one. */
+    record Listed(Command before, CommandHelp help) {}
 
     default List<Listed> help() {
         return List.of();

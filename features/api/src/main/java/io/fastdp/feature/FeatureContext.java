@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What a feature gets from its agent before anything has started.
@@ -28,11 +29,17 @@ public record FeatureContext(
         ContainerRuntime containers,
         Closer parts) {
     /**
-     * What a feature may ask during an attachment.
+     * What a feature may ask of the container platform.
      *
      * @param services what only some platforms have, such as the client of the API server and the network policies
+     * @param whyNoPolicies the end of a message for the operator; empty if the agent is to enforce network policies
      */
-    public record Platform(List<?> services, Predicate<InetAddress> isServiceAddress) {
+    public record Platform(List<?> services, Predicate<InetAddress> isServiceAddress, Optional<String> whyNoPolicies) {
+        public Platform with(List<?> more) {
+            return new Platform(
+                    Stream.concat(services.stream(), more.stream()).toList(), isServiceAddress, whyNoPolicies);
+        }
+
         public <T> Optional<T> service(Class<T> type) {
             return services.stream().filter(type::isInstance).map(type::cast).findFirst();
         }

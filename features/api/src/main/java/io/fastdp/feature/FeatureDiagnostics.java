@@ -43,6 +43,11 @@ public interface FeatureDiagnostics<S> extends DoctorExtension {
         return Optional.empty();
     }
 
+    /** How many packets network policies have dropped on this node; empty if the feature has installed none. Blocks. */
+    default Optional<Long> policyDrops() {
+        return Optional.empty();
+    }
+
     /** Present if the feature sends containers' packets without a tunnel. */
     default Optional<DirectRouteSource> directPaths() {
         return Optional.empty();

@@ -1,5 +1,6 @@
 package io.fastdp.feature;
 
+import io.fastdp.base.log.Problem;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -9,6 +10,7 @@ import io.fastdp.feature.http.ApiResponse;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -30,6 +32,21 @@ public interface FeatureStatus<S> {
     /** The text of the feature's line in {@code fastdp status}. */
     String summary(S snapshot, RouterReport router);
 
+    /** The further lines by label, if {@code fastdp status} shows the feature as a service with a section of its own. */
+    default Map<String, String> serviceLines(S snapshot) {
+        return Map.of();
+    }
+
+    /** The problems that the snapshot shows. Others are reported to {@link FeatureContext#problems}. */
+    default List<Problem> problems(S snapshot) {
+        return List.of();
+    }
+
+    /** Present if the feature keeps the agent from being ready. */
+    default Optional<Problem> whyNotReady(S snapshot) {
+        return Optional.empty();
+    }
+
     default List<MetricSnapshot> metrics(S snapshot) {
         return List.of();
     }
@@ -50,6 +67,11 @@ public interface FeatureStatus<S> {
      */
     default Map<String, Long> plottedOctets(S snapshot) {
         return Map.of();
+    }
+
+    /** The number of packets that the feature's rules have blocked, whose rate the web page plots. */
+    default long blockedPackets(S snapshot) {
+        return 0;
     }
 
     /**

@@ -12,10 +12,12 @@ import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.membership.PathRevoker;
 import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.List;
@@ -59,12 +61,28 @@ public interface Node {
         /** Reads the attached containers from the kernel, with the socket of {@link #route()}. */
         List<Attachment> scan() throws IOException;
 
+        /** Starts a scan, and runs the callback once the listeners of {@link #attached} have its result. */
+        void rescan(Runnable then);
+
         AttachExecutor executor();
+
+        /** Returns empty if the agent maintains no firewall rules. */
+        Optional<HostRulesReconciler> firewall();
+
+        /**
+         * Serves the agent's metrics on one more port, if it serves them on any.
+         *
+         * @return closes the port
+         */
+        Closeable serveMetrics(int port) throws IOException;
 
         int containerMtu();
 
         /** Whether a separate controller, such as weave-npc, enforces the network policies. */
         boolean hasPolicyController();
+
+        /** Restarts the agent if that controller has come or gone, and the data path must change for it. */
+        void onPolicyControllerChanged();
 
         /** Returns the DNS name of a container's address, if the agent serves names. */
         Optional<String> nameOf(Inet4Address address);

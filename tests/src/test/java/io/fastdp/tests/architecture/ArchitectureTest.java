@@ -120,18 +120,16 @@ class ArchitectureTest {
                 .check(PROGRAM);
     }
 
-    /** DNS and network policies are no {@code Feature}s. The command {@code policy} also uses the flow history. */
+    /** DNS is no {@code Feature}, because the Docker plugin and the host's firewall rules depend on it. */
     @ParameterizedTest
-    @ValueSource(strings = {"direct", "ebpf", "fixed", "flows", "guard", "guests", "multicast", "nat"})
+    @ValueSource(strings = {"direct", "ebpf", "fixed", "flows", "guard", "guests", "multicast", "nat", "policy"})
     void onlyTheListOfFeaturesNamesAFeature(String feature) {
-        String exempt = feature.equals("flows") ? "Features|PolicyCommand|PolicyHandler" : "Features";
-
         assertThat(PROGRAM.containPackage("io.fastdp." + feature)).isTrue();
         noClasses()
                 .that()
                 .resideInAnyPackage("io.fastdp.agent..", "io.fastdp.diagnostics..")
                 .and()
-                .haveNameNotMatching(".*[.](" + exempt + ")")
+                .haveNameNotMatching(".*[.]Features")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.fastdp." + feature + "..")

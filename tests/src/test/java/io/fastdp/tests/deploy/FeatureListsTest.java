@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FeatureListsTest {
     static Stream<Feature.Declaration<?, ?>> features() {
         return Features.ALL.stream()
-                .filter(each -> !each.declaration().flags().isEmpty())
+                .filter(each -> each.declaration().flags().stream().anyMatch(Flag::hasVariable))
                 .map(Feature::declaration);
     }
 
@@ -39,7 +39,7 @@ class FeatureListsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.fastdp.agent.feature.Features#flags")
+    @MethodSource("io.fastdp.agent.feature.Features#variables")
     void weaveScriptKnowsTheVariableAndWhetherTheFlagHasAValue(Flag flag) throws IOException {
         String script = Files.readString(Path.of("../agent/src/dist/bin/weave"));
 

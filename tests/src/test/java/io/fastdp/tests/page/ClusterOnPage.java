@@ -235,24 +235,24 @@ public final class ClusterOnPage implements StubAgent {
                         Optional.of(new RulesStatus("nftables", "")),
                         true),
                 new AgentStatus.Features(
-                        switch (feature) {
-                            case ISOLATION ->
-                                List.of(new IsolationReport(List.of(new IsolationReport.Network(
-                                        "10.32.1.0/24", List.of("<b>web"), List.of("db")))));
-                            case DOCKER ->
-                                List.of(new DockerStatus(List.of(
-                                        new DockerStatus.Network("all", Cidr.parse("10.32.0.0/12"), false),
-                                        new DockerStatus.Network("shop", Cidr.parse("10.32.1.0/24"), true))));
-                            case SNOOPING -> List.of(snooping());
-                            case NAT_TRAVERSAL ->
-                                List.of(new NatStatus(
-                                        Optional.empty(),
-                                        Map.of(PeerName.parse(name(CUT_OFF)), Obstacle.SYMMETRIC_NAT)));
-                            default -> List.of();
-                        },
-                        Map.of()),
-                Optional.of(dnsStatus()).filter(any -> feature == Feature.DOCKER),
-                Optional.of(enforced()));
+                                switch (feature) {
+                                    case ISOLATION ->
+                                        List.of(new IsolationReport(List.of(new IsolationReport.Network(
+                                                "10.32.1.0/24", List.of("<b>web"), List.of("db")))));
+                                    case DOCKER ->
+                                        List.of(new DockerStatus(List.of(
+                                                new DockerStatus.Network("all", Cidr.parse("10.32.0.0/12"), false),
+                                                new DockerStatus.Network("shop", Cidr.parse("10.32.1.0/24"), true))));
+                                    case SNOOPING -> List.of(snooping());
+                                    case NAT_TRAVERSAL ->
+                                        List.of(new NatStatus(
+                                                Optional.empty(),
+                                                Map.of(PeerName.parse(name(CUT_OFF)), Obstacle.SYMMETRIC_NAT)));
+                                    default -> List.of();
+                                },
+                                Map.of())
+                        .with(Optional.of(enforced())),
+                Optional.of(dnsStatus()).filter(any -> feature == Feature.DOCKER));
     }
 
     private static DnsStatus dnsStatus() {

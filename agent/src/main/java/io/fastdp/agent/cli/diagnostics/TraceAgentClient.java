@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import io.fastdp.agent.diagnostics.PolicyCounters;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.rpc.RpcClient;
@@ -23,7 +22,7 @@ public record TraceAgentClient(AgentClient client) implements Tracer.Agent {
 
     @Override
     public Optional<Long> policyDrops() {
-        return PolicyCounters.drops();
+        return Features.policyDrops();
     }
 
     @Override

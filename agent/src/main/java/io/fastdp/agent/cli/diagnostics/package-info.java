@@ -1,4 +1,4 @@
-/** Commands that diagnose the network: doctor, trace, capture, verify, events, bundle and policy. */
+/** Commands that diagnose the network: doctor, trace, capture, verify, events and bundle. */
 @NullMarked
 package io.fastdp.agent.cli.diagnostics;
 

@@ -10,31 +10,6 @@ import java.util.List;
 /** The help texts of the {@code fastdp} commands for Kubernetes and other runtimes that use CNI. */
 public final class KubernetesHelp {
     public static final List<CommandHelp> COMMANDS = CommandHelp.listOf(
-            describe(Command.POLICY, "[explain|check]", "list, explain and check network policies")
-                    .text("""
-                            Shows the effect of Kubernetes network policies. Without a subcommand, it lists the pods of
-                            this node that policies isolate, each with its policies. Run it in fastdp's pod on that
-                            node. The command changes nothing.""")
-                    .subcommand("explain", "Show whether the policies allow a connection, and why.")
-                    .subcommand("check", """
-                            Show which connections on this node would be blocked if you applied the policies in a
-                            file.""")
-                    .subcommand("suggest", """
-                            Print NetworkPolicy objects that allow a namespace's recorded connections and nothing else.""")
-                    .text(
-                            "If the agents run with `--flows`, `check` also judges the history of all nodes, which `suggest` needs.")
-                    .argument(
-                            "SOURCE, DESTINATION",
-                            "A pod as `NAMESPACE/NAME` or `NAME`, or an IP address. If the source has rules by name, the destination can be a domain name that it has looked up.")
-                    .argument("PORT", """
-                            A port such as `80` or `53/udp`, the name of a port of the destination pod, or `icmp`.""")
-                    .argument("FILE", "A manifest in YAML or JSON, or `-` for standard input.")
-                    .exit(0, "The list was shown, or the connections are allowed.")
-                    .exit(1, "A connection is blocked, or would be.")
-                    .exit(2, "The answer is unknown, or the command failed.")
-                    .example("fastdp policy explain shop/web-0 shop/db-0 5432")
-                    .example("fastdp policy check deny-all.yaml -n shop")
-                    .example("fastdp policy suggest shop"),
             describe(Command.SETUP_CNI, "", "install the CNI plugin on this host")
                     .text("""
                             Installs fastdp's CNI plugin, through which container runtimes such as containerd attach

@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.kubernetes;
 
-import com.google.common.base.Splitter;
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.cli.launch.FlagParser;
 import io.fastdp.agent.cli.launch.FlagValues;
@@ -28,20 +27,14 @@ import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.NodeList;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.policy.MulticastMode;
-import io.fastdp.policy.enforcement.PolicyOptions;
-import io.fastdp.policy.model.AddressParser;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -200,7 +193,7 @@ public final class KubeLaunchCommand {
                         () -> CniInstaller.activate(configurations),
                         () -> new CniInstaller().prepareForWeaveNet(configurations),
                         initialTargets,
-                        enforces ? Optional.of(policies(values)) : Optional.empty(),
+                        enforces,
                         services),
                 enforces);
     }
@@ -235,24 +228,6 @@ public final class KubeLaunchCommand {
             services.read(cluster::serviceCidrs, kubeadm.services());
         }
         return services;
-    }
-
-    private static PolicyOptions policies(FlagValues values) throws FlagException {
-        Set<InetAddress> servers = new HashSet<>();
-        for (String each :
-                Splitter.on(',').trimResults().omitEmptyStrings().split(values.text(LaunchFlag.POLICY_DNS_SERVERS))) {
-            servers.add(AddressParser.address(each)
-                    .orElseThrow(() -> FlagException.fatal("--policy-dns-servers: \"" + each
-                            + "\" is not an IP address: list addresses without ports, separated by commas")));
-        }
-        return new PolicyOptions(multicast(values), values.on(LaunchFlag.STRICT_POLICIES), servers);
-    }
-
-    private static MulticastMode multicast(FlagValues values) {
-        if (!values.isGiven(LaunchFlag.ALLOW_MCAST)) {
-            return MulticastMode.BY_POLICY;
-        }
-        return values.on(LaunchFlag.ALLOW_MCAST) ? MulticastMode.EXEMPT : MulticastMode.FORBIDDEN;
     }
 
     /** Resolves a peer name conflict caused by a cloned machine id: the second node takes a random name. */

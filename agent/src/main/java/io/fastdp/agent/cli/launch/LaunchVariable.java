@@ -56,7 +56,8 @@ public record LaunchVariable(String name, Flag flag) {
                 SECONDARY_NETWORK,
                 new LaunchVariable("DOCKER_HOST", LaunchFlag.DOCKER_API),
                 new LaunchVariable("IPTABLES_BACKEND", LaunchFlag.HOST_RULES));
-        return Stream.concat(general, Features.flags().map(LaunchVariable::of)).toList();
+        return Stream.concat(general, Features.variables().map(LaunchVariable::of))
+                .toList();
     }
 
     /** Applies each non-empty variable as the default of its flag. */

@@ -65,13 +65,15 @@ public final class StatusText {
         line(page, "TrustedSubnets", list(router.trustedSubnets()));
         status.dataPath().fallbackDescription().ifPresent(type -> line(page, "BridgeType", type));
         router.podMtu().ifPresent(pod -> line(page, "PodMTU", pod.mtu() + " (" + pod.reason() + ")"));
-        FeatureSnapshot.all(status).forEach(feature -> line(page, feature.label(), feature.summary()));
+        FeatureSnapshot.all(status).stream()
+                .filter(feature -> feature.serviceLines().isEmpty())
+                .forEach(feature -> line(page, feature.label(), feature.summary()));
         status.host().rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));
         services(page, status);
         return page.toString();
     }
 
-    /** The sections on addresses, names and network policies. */
+    /** The sections on addresses and names, and those of features. */
     private static void services(StringBuilder page, AgentStatus status) {
         status.host().ipam().ifPresent(ipam -> {
             page.append('\n');
@@ -92,12 +94,14 @@ public final class StatusText {
             line(page, "TTL", Integer.toString(names.ttl()));
             line(page, "Entries", Integer.toString(names.live()));
         });
-        status.policies().ifPresent(policies -> {
-            page.append('\n');
-            line(page, "Service", "network-policy");
-            line(page, "Status", policies.summary());
-            line(page, "Policies", policies.policies() + ", " + policies.isolating() + " for pods of this node");
-        });
+        for (FeatureSnapshot<?> feature : FeatureSnapshot.all(status)) {
+            if (!feature.serviceLines().isEmpty()) {
+                page.append('\n');
+                line(page, "Service", feature.label());
+                line(page, "Status", feature.summary());
+                feature.serviceLines().forEach((label, text) -> line(page, label, text));
+            }
+        }
     }
 
     /** Explains failed connections that a healthy mesh has. They are counted all the same, as Weave Net counts them. */

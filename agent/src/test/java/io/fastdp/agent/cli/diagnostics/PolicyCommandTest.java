@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.ScriptedAgent;
 import io.fastdp.feature.client.AgentClient;
+import io.fastdp.flows.feature.RecordedConnections;
+import io.fastdp.policy.feature.PolicyCommand;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +26,8 @@ class PolicyCommandTest {
         return new PolicyCommand(
                         () -> new AgentClient(agent.address()),
                         new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-                        agent.console())
+                        agent.console(),
+                        new RecordedConnections())
                 .run(List.of(arguments));
     }
 
@@ -57,7 +60,8 @@ class PolicyCommandTest {
                                     throw new IOException("no agent");
                                 },
                                 new ByteArrayInputStream(new byte[0]),
-                                agent.console())
+                                agent.console(),
+                                new RecordedConnections())
                         .run(List.of()))
                 .isEqualTo(2);
     }

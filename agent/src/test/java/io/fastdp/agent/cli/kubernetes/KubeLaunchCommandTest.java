@@ -60,7 +60,6 @@ class KubeLaunchCommandTest {
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
     private final List<LaunchConfig> launched = new ArrayList<>();
     private final List<String> prepared = new ArrayList<>();
-    private Optional<PolicyOptions> enforced = Optional.empty();
     private final List<String> companions = new ArrayList<>();
     private Optional<String> overlap = Optional.empty();
     private Optional<Boolean> listed = Optional.empty();
@@ -332,16 +331,15 @@ class KubeLaunchCommandTest {
     /** Of the container that Weave Net's manifest has for its policy controller. */
     @Test
     void flagsOfThePolicyControllerAreTaken() throws IOException {
-        launch();
-        assertThat(enforced).contains(PolicyOptions.DEFAULTS);
+        assertThat(launch().features().get(PolicyOptions.class)).isEqualTo(PolicyOptions.DEFAULTS);
 
         environment.put("EXTRA_ARGS", NAME + " --allow-mcast=false --max-list-size=2048 --bridge-port-name=x");
         environment.put("EXPECT_NPC", "1");
         launched.clear();
         LaunchConfig config = launch("--strict-policies", "--policy-dns-servers=10.0.0.2, fd00::2");
 
-        assertThat(enforced)
-                .contains(new PolicyOptions(
+        assertThat(config.features().get(PolicyOptions.class))
+                .isEqualTo(new PolicyOptions(
                         MulticastMode.FORBIDDEN,
                         true,
                         Set.of(InetAddresses.forString("10.0.0.2"), InetAddresses.forString("fd00::2"))));
@@ -352,9 +350,9 @@ class KubeLaunchCommandTest {
 
     @Test
     void explicitAllowMcastExemptsMulticastFromPolicies() throws IOException {
-        launch("--allow-mcast");
+        PolicyOptions options = launch("--allow-mcast").features().get(PolicyOptions.class);
 
-        assertThat(enforced.map(PolicyOptions::multicast)).contains(MulticastMode.EXEMPT);
+        assertThat(options.multicast()).isEqualTo(MulticastMode.EXEMPT);
     }
 
     @Test
@@ -693,11 +691,10 @@ class KubeLaunchCommandTest {
                 Step onNetwork,
                 Step onRollback,
                 Optional<List<String>> dialled,
-                Optional<PolicyOptions> policies,
+                boolean enforces,
                 ServiceRangeDiscovery discovery) {
-            enforced = policies;
             discovery.follow(ranges -> services = ranges.routed());
-            companions.add((policies.isPresent() ? "enforcing " : "") + self.peerName() + " on " + self.nodeName()
+            companions.add((enforces ? "enforcing " : "") + self.peerName() + " on " + self.nodeName()
                     + " exposed " + exposed
                     + dialled.map(all -> " dialled " + all).orElse(" unchecked"));
             return AgentExtension.NONE;

@@ -6,6 +6,7 @@ import io.fastdp.agent.cli.ScriptedAgent;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.feature.client.AgentClient;
+import io.fastdp.multicast.status.MulticastHandler;
 import io.fastdp.multicast.status.MulticastStatusCommand;
 import java.io.IOException;
 import java.util.List;
@@ -61,7 +62,12 @@ class MulticastStatusCommandTest {
     }
 
     @Test
-    void anAgentOfAnEarlierReleaseHasNoSnooping() {
+    void anAgentWithoutSnoopingSaysHowToTurnItOn() {
+        agent.on(
+                "GET /status/multicast?json=true",
+                404,
+                MulticastHandler.SERVED.whenOff().body());
+
         int status = agent.run("status multicast");
 
         assertThat(status).isEqualTo(1);

@@ -108,11 +108,6 @@ public enum Command implements CommandSyntax {
             form("flow add DATAPATH MATCH ACTIONS"),
             form("flow delete DATAPATH MATCH|LINE-OF-DUMP|%", Option.ALL_FLOWS),
             form("monitor DATAPATH")),
-    POLICY(
-            form("", Option.ALL_PODS, Option.JSON),
-            form("explain SOURCE DESTINATION PORT", Option.THROUGH_SERVICE, Option.JSON),
-            form("check FILE [% NAMESPACE]", Option.NAMESPACE, Option.JSON, Option.FLOWS_SINCE, Option.HISTORY),
-            form("suggest NAMESPACE", Option.FLOWS_SINCE, Option.HISTORY)),
     SETUP_CNI("", Option.PLUGIN_DIR, Option.CONF_DIR, Option.CNI_VERSION, Option.CNI_ROOT),
     KUBE_INIT(""),
     KUBE_LAUNCH("[FLAG...]"),

@@ -81,13 +81,6 @@ public enum Option implements CommandOption {
     EVENTS_JSON("--json", "Print each event as a JSON object on a line of its own."),
     FOLLOW("-f, --follow", "Keep printing new events until you press Ctrl-C."),
 
-    FLOWS_SINCE(SINCE, """
-            Use only the history's rows that had a connection in this recent period, such as `2h` or `3d`. Their counts
-            include earlier connections."""),
-
-    HISTORY("--history FILE", """
-            Use the lines of `fastdp flows --export` in this file instead of asking the nodes. With `-`, they are read
-            from standard input, up to an empty line."""),
     ANONYMOUS("--anonymous", """
             Replace addresses and names with aliases. The same address or name always gets the same alias within the
             file."""),
@@ -105,10 +98,6 @@ public enum Option implements CommandOption {
     ALL_FLOWS("--all", "Delete all flows of the datapath."),
 
     // Kubernetes and CNI
-    ALL_PODS("--all", "Also list the pods that no policy isolates."),
-    THROUGH_SERVICE("--service", """
-            Judge a connection that reaches DESTINATION through a Service. This matters if a pod connects to itself."""),
-    NAMESPACE("-n, --namespace NAMESPACE", "default", "The namespace for policies in FILE that do not specify one."),
     PLUGIN_DIR("--plugin-dir DIRECTORY", "/opt/cni/bin", "Where to install the plugin."),
     CONF_DIR("--conf-dir DIRECTORY", "/" + CniNetworks.DIRECTORY, "Where to write the configuration."),
     CNI_VERSION("--cni-version VERSION", """

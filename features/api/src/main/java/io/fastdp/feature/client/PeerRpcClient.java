@@ -19,7 +19,6 @@ import java.util.Map;
  */
 public record PeerRpcClient(AgentClient agent) implements RpcClient {
 
-    private static final int NOT_FOUND = 404;
     /** Added to the timeout for the round trip between this command and the local agent. */
     private static final Duration MARGIN = Duration.ofMillis(500);
 
@@ -35,9 +34,6 @@ public record PeerRpcClient(AgentClient agent) implements RpcClient {
                 "node", nodes);
 
         HttpReply reply = agent.post("/ask", form, ResponseTimeout.of(within.plus(MARGIN)));
-        if (reply.status() == NOT_FOUND) {
-            throw new IOException("the running agent is too old to query other nodes: restart it");
-        }
         if (!reply.isSuccess()) {
             throw new IOException(reply.body().strip());
         }

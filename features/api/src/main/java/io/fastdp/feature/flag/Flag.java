@@ -45,6 +45,11 @@ public interface Flag {
         return name().length() == 1 ? name() : name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** Whether the environment variable of the same name sets this flag too, if a feature declares it. */
+    default boolean hasVariable() {
+        return true;
+    }
+
     default boolean hasEffect() {
         return group().reason.isEmpty();
     }

@@ -122,14 +122,6 @@ public enum LaunchFlag implements Flag {
     EXPECT_NPC(Group.FIREWALL, """
             Install the firewall rules for a separate network policy controller, such as Weave Net's `weave-npc`. No
             traffic reaches a container until that controller allows it."""),
-    ALLOW_MCAST(Group.FIREWALL, """
-            Exempt multicast and broadcast traffic from network policies. Without this flag, an isolated pod needs an
-            annotation on its namespace for such traffic. With `--allow-mcast=false`, no pod can send it."""),
-    STRICT_POLICIES(Group.FIREWALL, """
-            When a network policy changes, also close the existing connections that it no longer allows."""),
-    POLICY_DNS_SERVERS(Group.FIREWALL, Kind.TEXT, "ADDRESS,...", "", """
-            The DNS servers from whose answers cluster policies learn the addresses of `domainNames`. By default, these are
-            the cluster's DNS Service and NodeLocal DNSCache."""),
 
     PLUGIN(Group.RUNTIMES, """
             Serve as Docker's network plugin, and turn Docker support on. With Docker support, the agent watches

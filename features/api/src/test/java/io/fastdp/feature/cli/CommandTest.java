@@ -11,6 +11,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Parsing and usage lines follow from the declaration of a command. */
 class CommandTest {
+    private static final CommandOption NAMESPACE =
+            new CommandOption.Declared("-n, --namespace NAMESPACE", "default", "");
+    private static final CommandSyntax POLICY = new CommandSyntax.Declared(
+            "policy",
+            List.of(
+                    CommandSyntax.form("", new CommandOption.Declared("--all", "")),
+                    CommandSyntax.form("explain"),
+                    CommandSyntax.form("check", NAMESPACE)));
+
     @ParameterizedTest
     @EnumSource(Command.class)
     void noSpellingHasTwoMeaningsInOneCommand(Command command) {
@@ -28,14 +37,14 @@ class CommandTest {
     @ParameterizedTest
     @CsvSource({"file, default", "-n a, a", "--namespace=b, b", "-n a --namespace b, a"})
     void aValueComesFromEitherSpellingOrTheDefault(String line, String value) throws UsageException {
-        Arguments read = Command.POLICY.parse("check", List.of(line.split(" ", -1)));
+        Arguments read = POLICY.parse("check", List.of(line.split(" ", -1)));
 
-        assertThat(read.value(Option.NAMESPACE)).isEqualTo(value);
+        assertThat(read.value(NAMESPACE)).isEqualTo(value);
     }
 
     @Test
     void aSubcommandRejectsTheOptionsOfAnother() {
-        assertThatThrownBy(() -> Command.POLICY.parse("explain", List.of("--all")))
+        assertThatThrownBy(() -> POLICY.parse("explain", List.of("--all")))
                 .hasMessageStartingWith("unknown option --all");
     }
 }

@@ -262,8 +262,8 @@ public final class FixedAddressFeature implements Feature<FixedRange, FixedStatu
         }
 
         @Override
-        public ApiResponse answer(ApiRequest request) {
-            return ReservationHandler.answer(reservations, request);
+        public CompletionStage<ApiResponse> answer(ApiRequest request) {
+            return CompletableFuture.completedFuture(ReservationHandler.answer(reservations, request));
         }
 
         @Override

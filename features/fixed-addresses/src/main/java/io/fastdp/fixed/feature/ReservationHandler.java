@@ -14,7 +14,7 @@ final class ReservationHandler {
     private static final Pattern PATH = Pattern.compile("/gateway|/reservation/(?<name>[^/]+)(/(?<address>[^/]+))?");
     static final HttpPath SERVED = new HttpPath(
             PATH,
-            false,
+            HttpPath.Kind.CONTROL,
             ApiResponse.error(400, "this needs a fixed range: set --fixed-range (FIXED_RANGE) on all nodes"));
 
     private ReservationHandler() {}

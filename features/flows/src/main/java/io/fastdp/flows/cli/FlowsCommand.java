@@ -41,16 +41,16 @@ public final class FlowsCommand implements FeatureCommands {
                     NAMESPACE,
                     WORKLOAD,
                     OUTCOME,
-                    Option.FLOWS_SINCE,
+                    HistorySource.SINCE,
                     HistorySource.LOCAL,
                     Option.JSON,
                     EXPORT,
-                    Option.HISTORY)));
+                    HistorySource.FILE)));
 
     @Override
     public List<Listed> help() {
         return List.of(new Listed(
-                Command.EVENTS,
+                Command.BUNDLE,
                 CommandHelp.describe(SYNTAX, "", "show who has connected to whom")
                         .text("""
                             Lists the connections of the last seven days, by pair of workloads or containers, port and

@@ -31,10 +31,16 @@ import java.util.Optional;
 /** Gets the flow history for a command, from the nodes or from an export, as its options say. Blocks. */
 public record HistorySource(AgentClient agent, Arguments options, InputStream standardInput, Console console) {
     static final CommandOption LOCAL = new CommandOption.Declared("--local", "Ask only this node.");
+    public static final CommandOption SINCE = new CommandOption.Declared(Option.SINCE.term(), """
+            Use only the history's rows that had a connection in this recent period, such as `2h` or `3d`. Their counts
+            include earlier connections.""");
+    public static final CommandOption FILE = new CommandOption.Declared("--history FILE", """
+            Use the lines of `fastdp flows --export` in this file instead of asking the nodes. With `-`, they are read
+            from standard input, up to an empty line.""");
 
     /** Returns the rows that involve any of the namespaces, or all rows. An export may have more. */
     public List<NodeExport> read(List<String> namespaces) throws IOException {
-        Optional<String> file = options.option(Option.HISTORY);
+        Optional<String> file = options.option(FILE);
         if (file.isEmpty()) {
             return NodeExport.fetch(
                     new PeerRpcClient(agent),
@@ -50,7 +56,7 @@ public record HistorySource(AgentClient agent, Arguments options, InputStream st
                 return NodeExport.read(in);
             }
         } catch (IOException e) {
-            throw new IOException("cannot read " + Option.HISTORY + " " + file.get() + ": " + IoReason.of(e), e);
+            throw new IOException("cannot read " + FILE + " " + file.get() + ": " + IoReason.of(e), e);
         }
     }
 
@@ -73,7 +79,7 @@ public record HistorySource(AgentClient agent, Arguments options, InputStream st
     }
 
     public Instant since() throws UsageException {
-        return ResponseTimeout.parseDuration(Option.FLOWS_SINCE, options.option(Option.FLOWS_SINCE))
+        return ResponseTimeout.parseDuration(SINCE, options.option(SINCE))
                 .map(Instant.now()::minus)
                 .orElse(Instant.EPOCH);
     }

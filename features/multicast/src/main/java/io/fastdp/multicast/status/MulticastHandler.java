@@ -19,7 +19,9 @@ import java.util.regex.Pattern;
 /** Serves {@code /status/multicast}, the multicast groups with their subscribers. Stateless; does not block. */
 public final class MulticastHandler {
     public static final HttpPath SERVED = new HttpPath(
-            Pattern.compile("/status/multicast"), true, ApiResponse.error(404, UnavailableFeatureMessages.SNOOPING));
+            Pattern.compile("/status/multicast"),
+            HttpPath.Kind.STATUS_PAGE,
+            ApiResponse.error(404, UnavailableFeatureMessages.SNOOPING));
 
     private MulticastHandler() {}
 

@@ -6,7 +6,6 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
-import io.fastdp.controller.config.UnavailableFeatureMessages;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.feature.cli.Arguments;
@@ -55,11 +54,7 @@ public final class MulticastStatusCommand {
         HttpReply reply =
                 client.get("/status/multicast?" + AgentClient.encoded(Map.of("json", List.of("true"), "group", group)));
         if (!reply.isSuccess()) {
-            // An earlier release answers 404 without an explanation.
-            return console.failed(
-                    reply.status() == 404
-                            ? UnavailableFeatureMessages.SNOOPING
-                            : reply.body().strip());
+            return console.failed(reply.body().strip());
         }
         Map<String, Subscriber> named = new HashMap<>();
         GroupListing listing =

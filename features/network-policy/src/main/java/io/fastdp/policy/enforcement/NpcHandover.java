@@ -1,6 +1,7 @@
 package io.fastdp.policy.enforcement;
 
 import io.fastdp.base.concurrent.Futures;
+import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.policy.model.NamespacedName;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -50,7 +51,7 @@ final class NpcHandover {
                     runsController
                             ? "{} of pod {} enforces network policies on this node, and this agent does not"
                             : "{} of pod {} has terminated",
-                    PolicyAgent.OTHER_CONTROLLER,
+                    ExternalPolicyMode.CONTROLLER,
                     pod);
         }
     }
@@ -100,7 +101,7 @@ final class NpcHandover {
         } else {
             hooks = HookState.UNKNOWN;
             Throwable cause = Futures.cause(failure);
-            lastError = "cannot remove the rules of " + PolicyAgent.OTHER_CONTROLLER + " yet: " + cause.getMessage();
+            lastError = "cannot remove the rules of " + ExternalPolicyMode.CONTROLLER + " yet: " + cause.getMessage();
         }
     }
 

@@ -40,9 +40,6 @@ import org.slf4j.LoggerFactory;
  * fastdp-network-policy}. When the agent exits, the nftables rules stay in force, and the next agent adopts them.
  */
 public final class PolicyAgent implements PolicyControl {
-    /** The name of Weave Net's policy controller, a container in the pod of its router. */
-    public static final String OTHER_CONTROLLER = "weave-npc";
-
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Logger LOG = LoggerFactory.getLogger(PolicyAgent.class);

@@ -1,5 +1,6 @@
 package io.fastdp.policy.enforcement;
 
+import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.blocked.DenyRule;
 import io.fastdp.policy.model.NamespacedName;
@@ -59,7 +60,7 @@ record PolicyStatusBuilder(
             case WAITING -> "waiting for " + enforcer.missingInput();
             case IDLE -> "the cluster has none";
             case OTHER ->
-                "enforced by " + PolicyAgent.OTHER_CONTROLLER + " of pod "
+                "enforced by " + ExternalPolicyMode.CONTROLLER + " of pod "
                         + handover.other().map(NamespacedName::toString).orElse("");
             case ENFORCING -> enforcer.obstacle().isPresent() ? "not in force" : PolicyStatus.IN_FORCE;
         };
@@ -80,7 +81,7 @@ record PolicyStatusBuilder(
         doubts.addAll(enforcer.watches().doubts(enforcer::policiesInForce));
         if (enforcer.phase() == Phase.OTHER && enforcer.policies().stream().anyMatch(NamespacedName::isClusterScoped)) {
             doubts.add("ClusterNetworkPolicy objects are not enforced on this node while "
-                    + PolicyAgent.OTHER_CONTROLLER + " runs");
+                    + ExternalPolicyMode.CONTROLLER + " runs");
         }
         return doubts;
     }

@@ -2,6 +2,7 @@ package io.fastdp.policy.enforcement;
 
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.kubernetes.objects.NodeObject;
 import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.kubernetes.objects.PodObject;
@@ -105,7 +106,7 @@ final class PolicyWatches {
                 PodObject bound = object.as(PodObject.class);
                 Pod pod = PodAndNamespaceReader.pod(bound);
                 boolean runsController =
-                        !bound.hasTerminated() && bound.containerNames().contains(PolicyAgent.OTHER_CONTROLLER);
+                        !bound.hasTerminated() && bound.containerNames().contains(ExternalPolicyMode.CONTROLLER);
                 yield to -> to.put(pod, runsController);
             }
             case NETWORK_POLICY -> {

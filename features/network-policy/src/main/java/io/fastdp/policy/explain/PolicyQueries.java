@@ -25,9 +25,6 @@ import java.util.function.Predicate;
  * InvalidQueryException} for invalid arguments, or with a message if the cluster's objects are not known yet.
  */
 public final class PolicyQueries {
-    /** The maximum size of a request with policies, in octets: enough for several thousand rules. */
-    public static final int MAX_REQUEST_SIZE = 1 << 20;
-
     /** The polling interval while the API server lists pods for the first time. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 

@@ -106,8 +106,7 @@ final class AddressServer {
                             Optional.empty(),
                             true),
                     none.features(),
-                    none.names(),
-                    none.policies());
+                    none.names());
         }
     }
 }

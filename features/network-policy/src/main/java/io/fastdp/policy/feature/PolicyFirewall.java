@@ -1,4 +1,4 @@
-package io.fastdp.agent.policy;
+package io.fastdp.policy.feature;
 
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.policy.enforcement.PolicyHost;
@@ -13,8 +13,7 @@ import java.util.function.Function;
  * @param controllerChanged called when the host's firewall rules may have started or stopped passing traffic to Weave
  *     Net's policy controller, {@code weave-npc}
  */
-public record PolicyFirewall(Optional<HostRulesReconciler> rules, Runnable controllerChanged)
-        implements PolicyHost.Firewall {
+record PolicyFirewall(Optional<HostRulesReconciler> rules, Runnable controllerChanged) implements PolicyHost.Firewall {
     @Override
     public CompletionStage<Boolean> knowsController() {
         return withRules(HostRulesReconciler::hasPolicyLeftovers, false);

@@ -1,7 +1,6 @@
-package io.fastdp.agent.cli.diagnostics;
+package io.fastdp.policy.feature;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.cli.manifest.PolicyFile;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
@@ -11,29 +10,22 @@ import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.trace.ForwardedPorts;
 import io.fastdp.feature.cli.Arguments;
-import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.cli.CommandSyntax;
 import io.fastdp.feature.cli.Console;
 import io.fastdp.feature.cli.Option;
 import io.fastdp.feature.cli.UsageException;
 import io.fastdp.feature.client.AgentClient;
-import io.fastdp.flows.cli.HistorySource;
-import io.fastdp.flows.history.NodeHistory;
-import io.fastdp.flows.report.ClusterHistory;
-import io.fastdp.flows.report.HistoryCheck;
-import io.fastdp.flows.report.NodeExport;
-import io.fastdp.flows.report.PolicySuggestion;
-import io.fastdp.flows.report.RowJudge;
+import io.fastdp.feature.http.HttpPath;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.Verdict;
+import io.fastdp.policy.manifest.PolicyFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * {@code fastdp policy}: shows whether network policies allow connections, and why. The exit status is 0 for
@@ -54,11 +46,15 @@ public final class PolicyCommand {
     private final Agent agent;
     private final InputStream standardInput;
     private final Console console;
+    private final ConnectionHistory history;
+    private final CommandSyntax syntax;
 
-    public PolicyCommand(Agent agent, InputStream standardInput, Console console) {
+    public PolicyCommand(Agent agent, InputStream standardInput, Console console, ConnectionHistory history) {
         this.agent = agent;
         this.standardInput = standardInput;
         this.console = console;
+        this.history = history;
+        this.syntax = PolicySyntax.of(history);
     }
 
     public int run(List<String> arguments) {
@@ -74,7 +70,7 @@ public final class PolicyCommand {
                             + SpellingSuggestion.of(
                                     command, List.of("explain", "check", "suggest"), "it is used like this")
                             + "\n"
-                            + Command.POLICY.usage());
+                            + syntax.usage());
             };
         } catch (UsageException e) {
             console.err().println(e.getMessage());
@@ -85,19 +81,19 @@ public final class PolicyCommand {
     }
 
     private int list(List<String> arguments) throws UsageException, IOException {
-        Arguments options = Command.POLICY.parse("", arguments).requireWords(0, 0);
+        Arguments options = syntax.parse("", arguments).requireWords(0, 0);
         HttpReply reply = agent.client()
-                .get("/policy?all=" + options.has(Option.ALL_PODS) + "&" + AgentClient.encoded(json(options)));
+                .get("/policy?all=" + options.has(PolicySyntax.ALL_PODS) + "&" + AgentClient.encoded(json(options)));
         return reply.isSuccess() ? print(reply, Console.OK) : printError(reply);
     }
 
     private int explain(List<String> arguments) throws UsageException, IOException {
-        Arguments options = Command.POLICY.parse("explain", arguments).requireWords(3, 3);
+        Arguments options = syntax.parse("explain", arguments).requireWords(3, 3);
         Map<String, List<String>> form = json(options);
         form.put("source", List.of(options.words().get(0)));
         form.put("destination", List.of(options.words().get(1)));
         form.put("port", List.of(options.words().get(2)));
-        if (options.has(Option.THROUGH_SERVICE)) {
+        if (options.has(PolicySyntax.THROUGH_SERVICE)) {
             form.put("service", List.of("true"));
         } else if (InetAddresses.isInetAddress(options.words().get(1))
                 && NetAdminCapability.isGiven()
@@ -119,14 +115,10 @@ public final class PolicyCommand {
     }
 
     private int check(List<String> arguments) throws UsageException, IOException {
-        Arguments options = Command.POLICY.parse("check", arguments).requireWords(1, 1);
+        Arguments options = syntax.parse("check", arguments).requireWords(1, 1);
         String name = options.words().get(0);
-        String namespace = options.value(Option.NAMESPACE);
-        HistorySource history = new HistorySource(agent.client(), options, standardInput, console);
-        Instant since = history.since();
-        // On standard input, an export precedes the policies.
-        boolean hasExport = options.option(Option.HISTORY).isPresent();
-        List<NodeExport> exported = hasExport ? history.read(List.of()) : List.of();
+        String namespace = options.value(PolicySyntax.NAMESPACE);
+        ConnectionHistory.Selection selected = history.select(call(options));
         PolicyFile file = PolicyFile.read(name, standardInput, namespace);
         file.warnings().forEach(warning -> console.err().println("fastdp: warning: " + warning));
         List<String> skipped = file.skipped();
@@ -140,23 +132,25 @@ public final class PolicyCommand {
         }
         Map<String, List<String>> form = json(options);
         form.put("policies", List.of(JsonWriter.compact(Map.of("items", file.policies()))));
-        List<NodeExport> nodes = hasExport ? exported : history.readIfAvailable(file.namespaces());
-        if (hasExport || !nodes.isEmpty()) {
+        Optional<ConnectionHistory.Rows> recorded = selected.read(file.namespaces());
+        if (recorded.isPresent()) {
             form.put("skip-ended", List.of("true"));
         }
+        boolean isJson = options.has(Option.JSON);
         HttpReply reply = postCheck(name, form);
-        if (nodes.isEmpty() || !reply.isSuccess()) {
-            return printVerdict(reply, options.has(Option.JSON));
+        if (recorded.isEmpty() || !reply.isSuccess()) {
+            return printVerdict(reply, isJson);
         }
-        HistoryCheck recorded =
-                HistoryCheck.of(ClusterHistory.merge(nodes, since), file.namespaces(), rows -> judge(name, form, rows));
-        return printVerdict(
-                new HttpReply(reply.status(), recorded.joinedWith(reply.body(), options.has(Option.JSON))),
-                options.has(Option.JSON));
+        String joined = recorded.get().judge(rows -> judge(name, form, rows), reply.body(), isJson);
+        return printVerdict(new HttpReply(reply.status(), joined), isJson);
+    }
+
+    private ConnectionHistory.Call call(Arguments options) throws IOException {
+        return new ConnectionHistory.Call(agent.client(), options, standardInput, console);
     }
 
     private HttpReply postCheck(String name, Map<String, List<String>> form) throws IOException {
-        if (AgentClient.encoded(form).length() > PolicyQueries.MAX_REQUEST_SIZE) {
+        if (AgentClient.encoded(form).length() > HttpPath.MAX_QUERY_SIZE) {
             throw tooLarge(name);
         }
         HttpReply reply = agent.client().post("/policy/check", form);
@@ -166,35 +160,26 @@ public final class PolicyCommand {
         return reply;
     }
 
-    private RowJudge.Cuts judge(String name, Map<String, List<String>> policies, NodeHistory rows) throws IOException {
+    private String judge(String name, Map<String, List<String>> policies, String rows) throws IOException {
         Map<String, List<String>> form = new LinkedHashMap<>(policies);
         form.put("json", List.of("true"));
-        form.put("recorded", List.of(Base64.getUrlEncoder().encodeToString(rows.encode())));
+        form.put("recorded", List.of(rows));
         HttpReply reply = postCheck(name, form);
         if (!reply.isSuccess()) {
             throw new IOException(reply.body().strip());
         }
-        JsonField answer = JsonField.parse(reply.body().getBytes(StandardCharsets.UTF_8));
-        if (!answer.has("cuts")) {
-            throw new IOException("the running agent's version cannot judge a flow history: restart it");
-        }
-        return answer.asLenient(RowJudge.Cuts.class);
+        return reply.body();
     }
 
     private int suggest(List<String> arguments) throws UsageException, IOException {
-        Arguments options = Command.POLICY.parse("suggest", arguments).requireWords(1, 1);
-        HistorySource history = new HistorySource(agent.client(), options, standardInput, console);
-        Instant since = history.since();
-        console.out()
-                .print(PolicySuggestion.of(
-                        ClusterHistory.merge(history.read(options.words()), since),
-                        options.words().get(0)));
+        Arguments options = syntax.parse("suggest", arguments).requireWords(1, 1);
+        console.out().print(history.suggest(call(options), options.words().get(0)));
         return Console.OK;
     }
 
     private static IOException tooLarge(String name) {
         return new IOException(
-                "the policies of " + name + " are too large to be checked at once: check one" + " namespace at a time");
+                "the policies of " + name + " are too large to be checked at once: check one namespace at a time");
     }
 
     private static Map<String, List<String>> json(Arguments options) {
@@ -227,11 +212,7 @@ public final class PolicyCommand {
     }
 
     private int printError(HttpReply reply) {
-        boolean isOld = reply.status() == 404 && reply.body().startsWith("404");
-        console.failed(
-                isOld
-                        ? "the running agent's version does not support 'fastdp policy'"
-                        : reply.body().strip());
+        console.failed(reply.body().strip());
         return UNKNOWN;
     }
 }

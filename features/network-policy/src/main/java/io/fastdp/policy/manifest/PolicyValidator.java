@@ -1,4 +1,4 @@
-package io.fastdp.agent.cli.manifest;
+package io.fastdp.policy.manifest;
 
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;

@@ -1,4 +1,4 @@
-package io.fastdp.agent.cli.manifest;
+package io.fastdp.policy.manifest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.fastdp.agent.diagnostics;
+package io.fastdp.policy.feature;
 
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -10,11 +10,11 @@ import java.util.Optional;
  * Reads from the nftables counters how many packets network policies have dropped on this node, for {@code fastdp
  * trace}.
  */
-public final class PolicyCounters {
+final class PolicyCounters {
     private PolicyCounters() {}
 
     /** How many packets policies have dropped on this node; empty if none is installed. Blocks on the kernel. */
-    public static Optional<Long> drops() {
+    static Optional<Long> drops() {
         try (KernelTables tables = KernelTables.open(NetlinkKernel.host())) {
             Map<String, Long> refusals = tables.refusals();
             return refusals.isEmpty()

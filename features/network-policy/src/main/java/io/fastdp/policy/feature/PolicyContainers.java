@@ -1,4 +1,4 @@
-package io.fastdp.agent.policy;
+package io.fastdp.policy.feature;
 
 import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.AttachedContainers;
@@ -19,8 +19,7 @@ import java.util.function.Consumer;
  * @param search starts a scan for the containers that are attached to the bridge; it runs the given callback after the
  *     listeners of {@code attached} have received the result
  */
-public record PolicyContainers(AttachedContainers attached, Consumer<Runnable> search)
-        implements PolicyHost.Containers {
+record PolicyContainers(AttachedContainers attached, Consumer<Runnable> search) implements PolicyHost.Containers {
     @Override
     public CompletionStage<Boolean> subscribe(Consumer<List<ContainerBridgePort>> listener) {
         attached.follow(all -> listener.accept(all.stream().map(this::port).toList()));

@@ -1,4 +1,4 @@
-package io.fastdp.agent.policy;
+package io.fastdp.policy.feature;
 
 import com.google.common.base.Suppliers;
 import io.fastdp.controller.addressing.IpamIntegration;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Gives network policy enforcement the address ranges of pods and the addresses of other nodes' bridges. */
-public record PolicyNetwork(
+record PolicyNetwork(
         BridgeType bridge,
         Optional<AllocatorService> addresses,
         LaunchConfig.Ipam options,

@@ -1,4 +1,4 @@
-package io.fastdp.agent.policy;
+package io.fastdp.policy.feature;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

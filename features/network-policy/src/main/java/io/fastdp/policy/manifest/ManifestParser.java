@@ -1,4 +1,4 @@
-package io.fastdp.agent.cli.manifest;
+package io.fastdp.policy.manifest;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;

@@ -1,11 +1,11 @@
-package io.fastdp.agent.cli.manifest;
+package io.fastdp.policy.manifest;
 
-import io.fastdp.agent.cli.manifest.ManifestParser.Document;
 import io.fastdp.base.file.IoReason;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.text.TextDecoder;
 import io.fastdp.kubernetes.objects.ObjectMeta;
+import io.fastdp.policy.manifest.ManifestParser.Document;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.ClusterPolicyReader;
 import io.fastdp.policy.model.PolicyReader;

@@ -1,8 +1,8 @@
 /**
  * Reads network policies from Kubernetes manifests for {@code fastdp policy}. Begin at {@link
- * io.fastdp.agent.cli.manifest.PolicyFile}.
+ * io.fastdp.policy.manifest.PolicyFile}.
  */
 @NullMarked
-package io.fastdp.agent.cli.manifest;
+package io.fastdp.policy.manifest;
 
 import org.jspecify.annotations.NullMarked;

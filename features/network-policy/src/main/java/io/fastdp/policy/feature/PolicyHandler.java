@@ -1,18 +1,15 @@
-package io.fastdp.agent.http;
+package io.fastdp.policy.feature;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
-import io.fastdp.flows.history.NodeHistory;
-import io.fastdp.flows.report.RowJudge;
+import io.fastdp.feature.http.HttpPath;
 import io.fastdp.kubernetes.objects.ObjectList;
-import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.explain.DestinationNat;
 import io.fastdp.policy.explain.InvalidQueryException;
 import io.fastdp.policy.explain.PolicyQueries;
@@ -24,86 +21,59 @@ import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /**
  * Handles the network policy requests of the HTTP API: listing, explaining a connection, and previewing a change.
  * Stateless; does not block.
  */
-final class PolicyHandler {
-    /** The only path whose request body may be large. */
-    static final String CHECK = "/policy/check";
-
-    private static final String LIST = "/policy";
+public record PolicyHandler(PolicyQueries queries, ConnectionHistory history) {
+    private static final String CHECK = "/policy/check";
     private static final String EXPLAIN = "/policy/explain";
 
-    private static final String NONE = "this agent enforces no network policies: ";
-    private static final String NONE_YET =
-            "this agent enforces no network policies yet, since it is not ready: 'fastdp status' says why";
+    static final List<HttpPath> SERVED = List.of(
+            new HttpPath(Pattern.compile("/policy|" + EXPLAIN), HttpPath.Kind.CONTROL, ApiResponse.notFound()),
+            new HttpPath(Pattern.compile(CHECK), HttpPath.Kind.QUERY, ApiResponse.notFound()));
 
-    private PolicyHandler() {}
-
-    static boolean handles(String path) {
-        return path.equals(LIST) || path.equals(EXPLAIN) || path.equals(CHECK);
-    }
-
-    static CompletionStage<ApiResponse> answer(AgentControl agent, ApiRequest request) {
-        boolean checks = request.path().equals(CHECK);
-        if (checks ? !request.posts() : !request.reads()) {
+    public CompletionStage<ApiResponse> answer(ApiRequest request) {
+        if (request.path().equals(CHECK) ? !request.posts() : !request.reads()) {
             return completedFuture(ApiResponse.wrongMethod());
-        }
-        if (request.crossOrigin()) {
-            return completedFuture(ApiResponse.refusedToWebPages());
-        }
-        Optional<PolicyControl> policies = agent.policies();
-        if (policies.isEmpty()) {
-            return completedFuture(
-                    agent.status().ready()
-                            ? ApiResponse.error(404, NONE + agent.whyUnenforced())
-                            : ApiResponse.error(503, NONE_YET));
         }
         try {
             boolean json = request.acceptsJson() || request.isTrue("json");
-            return ask(new PolicyQueries(policies.get(), agent::isServiceAddress), request)
-                    .thenApply(answer -> render(answer, json))
-                    .exceptionally(PolicyHandler::failed);
+            return ask(request).thenApply(answer -> render(answer, json)).exceptionally(PolicyHandler::failed);
         } catch (IllegalArgumentException e) {
             return completedFuture(
                     ApiResponse.error(400, LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
         }
     }
 
-    private static CompletionStage<PolicyReport> ask(PolicyQueries questions, ApiRequest request) {
+    private CompletionStage<PolicyReport> ask(ApiRequest request) {
         return switch (request.path()) {
-            case CHECK -> check(questions, request);
+            case CHECK -> check(request);
             case EXPLAIN ->
-                questions.connection(
+                queries.connection(
                         request.required("source"),
                         request.required("destination"),
                         request.required("port"),
                         nat(request));
-            default -> questions.isolation(request.isTrue("all"));
+            default -> queries.isolation(request.isTrue("all"));
         };
     }
 
     /** The caller brings the recorded rows, so that this path reveals nothing of the history. */
-    private static CompletionStage<PolicyReport> check(PolicyQueries questions, ApiRequest request) {
+    private CompletionStage<PolicyReport> check(ApiRequest request) {
         List<Policy> changed = policies(request.required("policies"));
         Optional<String> recorded = request.first("recorded");
         if (recorded.isEmpty()) {
-            return questions.change(changed, request.isTrue("skip-ended"));
+            return queries.change(changed, request.isTrue("skip-ended"));
         }
         try {
-            return RowJudge.judge(
-                            questions,
-                            changed,
-                            NodeHistory.decode(
-                                    Base64.getUrlDecoder().decode(recorded.get()), RowJudge.MAX_INFLATED_BYTES))
-                    .thenApply(cuts -> new PolicyReport(JsonWriter.compact(cuts), cuts));
+            return history.judge(queries, changed, recorded.get());
         } catch (IOException e) {
             throw new IllegalArgumentException("parameter \"recorded\" is not a flow history: " + e.getMessage(), e);
         }
