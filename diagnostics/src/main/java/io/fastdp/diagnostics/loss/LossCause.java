@@ -87,8 +87,9 @@ public enum LossCause {
             "an IPsec policy of PLACE refuses packets (DETAIL)",
             "look for another program's entry in 'ip xfrm policy', or for a host that sends VXLAN without being a peer"),
     IPSEC_REPLAY(
-            "IPsec on PLACE drops packets that arrive twice or far out of order",
-            "find what duplicates or reorders packets between the nodes"),
+            "IPsec on PLACE drops packets that arrive far out of order, twice or damaged (DETAIL)",
+            "if 'tc qdisc' on the sending node shows the queue fq, replace it with fq_codel, which reorders less;"
+                    + " otherwise find what reorders, duplicates or damages packets between the nodes"),
     DROP_FLOW(
             "a flow of the openvswitch datapath on PLACE drops the frames for DETAIL",
             "check that this container still exists; 'fastdp doctor' finds a stopped agent, or a program that changes flows"),

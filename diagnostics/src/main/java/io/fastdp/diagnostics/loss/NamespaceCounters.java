@@ -44,10 +44,11 @@ record NamespaceCounters(Map<Key, Long> values) {
             LossCause.REASSEMBLY, List.of("IpReasmFails", "Ip6ReasmFails"),
             LossCause.NEIGHBOUR_TABLE_FULL, List.of("arp_cache table_fulls", "ndisc_cache table_fulls"),
             LossCause.BACKLOG_FULL, List.of("softnet dropped"),
-            LossCause.IPSEC_KEY, List.of("XfrmInNoStates", "XfrmInStateProtoError"),
+            LossCause.IPSEC_KEY, List.of("XfrmInNoStates"),
             LossCause.IPSEC_UNSENT, List.of("XfrmOutNoStates"),
             LossCause.IPSEC_POLICY, List.of("XfrmInTmplMismatch", "XfrmInNoPols", "XfrmInPolBlock", "XfrmOutPolBlock"),
-            LossCause.IPSEC_REPLAY, List.of("XfrmInStateSeqError"));
+            // With extended sequence numbers, a late packet passes for one of the next epoch, and fails authentication.
+            LossCause.IPSEC_REPLAY, List.of("XfrmInStateSeqError", "XfrmInStateProtoError"));
 
     /** Reads the calling thread's namespace, which is a container's. */
     static NamespaceCounters ofContainer() throws IOException {

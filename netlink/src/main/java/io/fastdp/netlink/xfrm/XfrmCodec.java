@@ -33,8 +33,11 @@ final class XfrmCodec {
     private static final String CIPHER = "rfc4106(gcm(aes))";
 
     private static final int ICV_BITS = 128;
-    /** How many packets may overtake each other. */
-    private static final int REPLAY_WINDOW = 256;
+    /**
+     * How many packets may overtake each other; this is the kernel's maximum. ESP numbers a packet before the card's queue,
+     * and a fair queue such as fq_codel then reorders the packets of different connections.
+     */
+    private static final int REPLAY_WINDOW = 4096;
 
     private static final long UNLIMITED = -1;
     private static final int ANY_ALGORITHM = -1;

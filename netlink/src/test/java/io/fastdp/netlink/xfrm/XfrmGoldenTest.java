@@ -48,7 +48,7 @@ class XfrmGoldenTest {
     void anAssociationIsLaidOutAsTheKernelReadsIt() {
         String octets = hex(XfrmCodec.association(ASSOCIATION, key()));
 
-        assertThat(octets).hasSize(2 * (412 - 16));
+        assertThat(octets).hasSize(2 * (892 - 16));
         assertThat(at(octets, 0, 56)).isEqualTo("00".repeat(56));
         assertThat(at(octets, 56, 24)).isEqualTo("c0a83202" + "00".repeat(12) + "c0ffee01" + "32000000");
         assertThat(at(octets, 80, 16)).isEqualTo("c0a83201" + "00".repeat(12));
@@ -59,7 +59,7 @@ class XfrmGoldenTest {
                 .isEqualTo(HexFormat.of().formatHex("rfc4106(gcm(aes))".getBytes(US_ASCII)) + "00".repeat(47));
         assertThat(at(octets, 292, 8)).isEqualTo("20010000" + "80000000");
         assertThat(at(octets, 300, 4)).isEqualTo("01020304");
-        assertThat(at(octets, 336, 28)).isEqualTo("3c001700" + "08000000" + "00".repeat(16) + "00010000");
+        assertThat(at(octets, 336, 28)).isEqualTo("1c021700" + "80000000" + "00".repeat(16) + "00100000");
     }
 
     @Test

@@ -32,7 +32,7 @@ class WeaveEncryptedPeerIT {
     /** In each direction: what decides whether two kernels understand each other. */
     private static final Pattern ASSOCIATION = Pattern.compile(
             "src (\\S+) dst (\\S+)\\s+proto esp spi (\\S+) reqid \\S+ mode transport\\s+replay-window 0 flag esn\\s+"
-                    + "aead (\\S+ \\S+ 128)(?s:.*?)(replay_window \\d+)");
+                    + "aead (\\S+ \\S+ 128)");
 
     private Lab lab;
     private Node node;
@@ -121,6 +121,6 @@ class WeaveEncryptedPeerIT {
     }
 
     private static List<String> groups(MatchResult found) {
-        return List.of(found.group(1), found.group(2), found.group(3), found.group(4), found.group(5));
+        return List.of(found.group(1), found.group(2), found.group(3), found.group(4));
     }
 }
