@@ -50,7 +50,7 @@ public record HistorySource(AgentClient agent, Arguments options, InputStream st
         }
         try {
             if (file.get().equals("-")) {
-                return NodeExport.read(standardInput);
+                return NodeExport.readParagraph(standardInput);
             }
             try (InputStream in = new BufferedInputStream(Files.newInputStream(Path.of(file.get())))) {
                 return NodeExport.read(in);

@@ -3,6 +3,7 @@ package io.fastdp.flows.report;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonRecord;
@@ -87,17 +88,25 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
         }
     }
 
-    /** Reads lines up to an empty one, and no further. A node's history replaces a line that says why it is missing. */
+    /** Reads a whole file. A node's history replaces a line that says why it is missing. */
     public static List<NodeExport> read(InputStream in) throws IOException {
+        return read(in, false);
+    }
+
+    /** Like {@link #read}, but reads up to an empty line, and no further. */
+    public static List<NodeExport> readParagraph(InputStream in) throws IOException {
+        return read(in, true);
+    }
+
+    private static List<NodeExport> read(InputStream in, boolean endsAtEmptyLine) throws IOException {
         Set<NodeExport> all = new LinkedHashSet<>();
-        int number = 1;
-        for (String line = readLine(in); !line.isBlank(); line = readLine(in), number++) {
-            try {
-                all.add(JsonField.parse(line.getBytes(UTF_8)).as(NodeExport.class));
-            } catch (IOException | JsonFieldException e) {
-                throw new IOException(
-                        "line " + number + " is not from 'fastdp flows --export', or not in UTF-8: " + e.getMessage(),
-                        e);
+        Lines lines = new Lines(in);
+        for (int number = 1; lines.hasMore; number++) {
+            String line = lines.next();
+            if (!line.isBlank()) {
+                all.addAll(parse(line, number));
+            } else if (endsAtEmptyLine) {
+                break;
             }
         }
         Set<String> present = all.stream()
@@ -109,12 +118,41 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
                 .toList();
     }
 
-    private static String readLine(InputStream in) throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (int next = in.read(); next >= 0 && next != '\n' && line.size() < 2 * MAX_BYTES; next = in.read()) {
-            line.write(next);
+    /** A line has several exports if files without a final line break were concatenated. */
+    private static List<NodeExport> parse(String line, int number) throws IOException {
+        try {
+            return Json.readAll(line.replace("\uFEFF", "")).stream()
+                    .map(each -> JsonField.root(each).as(NodeExport.class))
+                    .toList();
+        } catch (IOException | JsonFieldException e) {
+            throw new IOException(
+                    "line " + number + " is not from 'fastdp flows --export', or not in UTF-8: " + e.getMessage(), e);
         }
-        return line.toString(UTF_8);
+    }
+
+    /** Splits a stream at LF, CR or CRLF. Unlike a {@code BufferedReader}, it leaves the rest of the stream unread. */
+    private static final class Lines {
+        private final InputStream in;
+        private int last;
+        private boolean hasMore = true;
+
+        Lines(InputStream in) {
+            this.in = in;
+        }
+
+        String next() throws IOException {
+            ByteArrayOutputStream line = new ByteArrayOutputStream();
+            boolean followsCarriageReturn = last == '\r';
+            last = in.read();
+            if (followsCarriageReturn && last == '\n') {
+                last = in.read();
+            }
+            for (; last >= 0 && last != '\n' && last != '\r' && line.size() < 2 * MAX_BYTES; last = in.read()) {
+                line.write(last);
+            }
+            hasMore = last >= 0;
+            return line.toString(UTF_8);
+        }
     }
 
     NodeHistory history() throws IOException {

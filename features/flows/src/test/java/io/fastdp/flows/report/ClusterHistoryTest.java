@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterHistoryTest {
     private static final FlowRow ROW = allowed(app("web"), app("db"), 5432);
@@ -75,9 +77,19 @@ class ClusterHistoryTest {
                 ("\uFEFF" + JsonWriter.compact(SILENT) + "\r\n" + JsonWriter.compact(own) + "\r\n\r\nrest")
                         .getBytes(UTF_8));
 
-        assertThat(NodeExport.read(in)).containsExactly(own);
-        assertThatThrownBy(() -> NodeExport.read(in))
-                .hasMessageContaining("line 1 is not from 'fastdp flows --export'");
+        assertThat(NodeExport.readParagraph(in)).containsExactly(own);
+        assertThatThrownBy(() -> NodeExport.read(in)).hasMessageContaining("is not from 'fastdp flows --export'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r", "\r\n", "\n\n", "\r\n\uFEFF", ""})
+    void fileHasAllNodesWhateverSeparatesThem(String separator) throws IOException {
+        List<NodeExport> all = List.of(export("b", ROW), export("c", ROW), export("d", ROW));
+        String file =
+                String.join(separator, all.stream().map(JsonWriter::compact).toList());
+
+        assertThat(NodeExport.read(new ByteArrayInputStream(file.getBytes(UTF_8))))
+                .isEqualTo(all);
     }
 
     @Test
