@@ -7,6 +7,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
@@ -159,10 +160,12 @@ final class DnsHandler {
                 page.append(String.format(
                         Locale.ROOT,
                         "%-12s %-15s %12s %s\n",
-                        DomainNames.canonical(name).endsWith("." + status.domain())
-                                ? name.substring(
-                                        0, name.length() - status.domain().length() - 1)
-                                : name,
+                        LogMessageFormatter.singleLine(
+                                DomainNames.canonical(name).endsWith("." + status.domain())
+                                        ? name.substring(
+                                                0,
+                                                name.length() - status.domain().length() - 1)
+                                        : name),
                         each.address().getHostAddress(),
                         container.replaceAll("[^!-~]", "?"),
                         each.origin()));

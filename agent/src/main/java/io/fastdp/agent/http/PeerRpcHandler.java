@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcResult;
@@ -54,8 +53,7 @@ final class PeerRpcHandler {
         try {
             return send(rpc.get(), request);
         } catch (IllegalArgumentException e) {
-            return completedFuture(
-                    ApiResponse.error(400, LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
+            return completedFuture(ApiResponse.error(400, String.valueOf(e.getMessage())));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.fastdp.agent.status;
 
 import com.google.common.collect.Lists;
+import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
@@ -39,7 +40,9 @@ public final class IpamFormatter {
         if (shares.isEmpty()) {
             page.append(undivided(status)).append('\n');
         }
-        troubles(status).forEach(trouble -> page.append(trouble).append('\n'));
+        troubles(status)
+                .forEach(trouble ->
+                        page.append(LogMessageFormatter.singleLine(trouble)).append('\n'));
         return page.toString();
     }
 
@@ -71,7 +74,7 @@ public final class IpamFormatter {
         page.append(String.format(
                 Locale.ROOT,
                 "%-37s %8d IPs (%04.1f%% of total) %s\n",
-                peer + "(" + share.nickName() + ")",
+                peer + "(" + LogMessageFormatter.singleLine(share.nickName()) + ")",
                 share.size(),
                 percent(status, share.size()),
                 note));

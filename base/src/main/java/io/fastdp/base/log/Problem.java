@@ -25,6 +25,11 @@ public record Problem(
     /** Identifies a problem for as long as it lasts, even if counts and times in its text change. */
     public record Key(Enum<?> code, String subject) {}
 
+    /** Escapes control characters, because a text may quote other nodes and containers. */
+    public Problem {
+        text = LogMessageFormatter.singleLine(text);
+    }
+
     public Problem(ProblemCode code, String text, Optional<String> peer) {
         this(code, text, peer, "");
     }

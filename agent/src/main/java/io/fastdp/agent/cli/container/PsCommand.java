@@ -5,6 +5,7 @@ import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
 import io.fastdp.agent.cli.container.AttachedInterfaces.Port;
 import io.fastdp.base.http.HttpReply;
+import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.LocalInterface;
@@ -88,7 +89,10 @@ public final class PsCommand {
         for (Row row : rows) {
             if (isSelected(row.key(), read.words()) || named.contains(row.local())) {
                 console.out()
-                        .println((read.has(Option.NAMES) ? directory.name(row.local()) : id(row)) + " " + row.rest());
+                        .println((read.has(Option.NAMES)
+                                        ? directory.name(row.local())
+                                        : LogMessageFormatter.singleLine(id(row)))
+                                + " " + row.rest());
             }
         }
     }

@@ -1,10 +1,12 @@
 package io.fastdp.agent.status.text;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Iterators;
 import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.IpamFormatter;
 import io.fastdp.agent.status.ProblemCollector;
+import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.diagnostics.report.ConnectionReport;
@@ -127,7 +129,10 @@ public final class StatusText {
 
     public static String targets(AgentStatus status) {
         StringBuilder page = new StringBuilder();
-        status.router().targets().forEach(target -> page.append(target).append('\n'));
+        status.router()
+                .targets()
+                .forEach(target ->
+                        page.append(LogMessageFormatter.singleLine(target)).append('\n'));
         return page.toString();
     }
 
@@ -140,7 +145,7 @@ public final class StatusText {
             page.append(arrow(connection.outbound()));
             padded(page, connection.address(), ADDRESS_WIDTH);
             padded(page, connection.state().text(), STATE_WIDTH);
-            page.append(connection.info()).append(' ');
+            page.append(LogMessageFormatter.singleLine(connection.info())).append(' ');
             // Weave Net prints no separator between its attributes, and scripts rely on that.
             page.append(connection.encrypted() ? "encrypted=true" : "");
             connection
@@ -171,7 +176,7 @@ public final class StatusText {
             padded(page, "", ADDRESS_WIDTH);
             padded(page, "relayed", STATE_WIDTH);
             page.append(peer(node.name(), node.nickName()) + " via "
-                    + node.relay().get() + " reason=" + node.reason() + "\n");
+                    + LogMessageFormatter.singleLine(node.relay().get()) + " reason=" + node.reason() + "\n");
         }
     }
 
@@ -247,12 +252,13 @@ public final class StatusText {
         page.append(" ".repeat(LABEL_WIDTH - label.length()))
                 .append(label)
                 .append(": ")
-                .append(value)
+                .append(LogMessageFormatter.singleLine(value))
                 .append('\n');
     }
 
     private static void padded(StringBuilder page, String text, int width) {
-        page.append(text).append(" ".repeat(Math.max(0, width - text.length()))).append(' ');
+        page.append(Strings.padEnd(LogMessageFormatter.singleLine(text), width, ' '))
+                .append(' ');
     }
 
     private static String arrow(boolean outbound) {
@@ -260,7 +266,7 @@ public final class StatusText {
     }
 
     private static String peer(String name, String nickName) {
-        return name + "(" + nickName + ")";
+        return name + "(" + LogMessageFormatter.singleLine(nickName) + ")";
     }
 
     private static String list(List<String> values) {

@@ -48,6 +48,24 @@ class StatusTextTest {
         assertThat(page).isEqualTo(CapturedReport.golden("node" + node + "-connections"));
     }
 
+    @Test
+    void textOfOtherNodesCannotForgeLinesOrControlTheTerminal() {
+        String odd = "x\033[2J\nforged";
+        AgentStatus status = StatusBuilder.ready()
+                .notReady(new Problem(ProblemCode.OTHER, odd), new Problem(ProblemCode.OTHER, odd))
+                .named("00:00:00:00:00:01", odd)
+                .peers(List.of(StatusBuilder.peer("00:00:00:00:00:02", odd, List.of())))
+                .heldPeers(List.of(new HeldPeer("00:00:00:00:00:03", odd, "00:00:00:00:00:03", odd, 1)))
+                .build();
+
+        assertThat(List.of(
+                        StatusText.overview(status),
+                        StatusText.connections(status),
+                        Joiner.on("").join(StatusText.peers(status))))
+                .allSatisfy(
+                        page -> assertThat(page).contains("x\\x1b[2J\\nforged").doesNotContain("\033", "\nforged"));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void peersAreWeaveNetsByteForByte(int node) {

@@ -1,5 +1,6 @@
 package io.fastdp.feature.http;
 
+import io.fastdp.base.log.LogMessageFormatter;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -81,7 +82,7 @@ public record ApiResponse(
 
     /** An error in one line. */
     public static ApiResponse error(int status, String line) {
-        return text(status, line + "\n");
+        return text(status, LogMessageFormatter.singleLine(line) + "\n");
     }
 
     /** The response to a request whose work an executor has rejected. */

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
-import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.feature.http.HttpPath;
@@ -47,8 +46,7 @@ public record PolicyHandler(PolicyQueries queries, ConnectionHistory history) {
             boolean json = request.acceptsJson() || request.isTrue("json");
             return ask(request).thenApply(answer -> render(answer, json)).exceptionally(PolicyHandler::failed);
         } catch (IllegalArgumentException e) {
-            return completedFuture(
-                    ApiResponse.error(400, LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
+            return completedFuture(ApiResponse.error(400, String.valueOf(e.getMessage())));
         }
     }
 
@@ -124,6 +122,6 @@ public record PolicyHandler(PolicyQueries queries, ConnectionHistory history) {
     private static ApiResponse failed(Throwable failure) {
         Throwable cause = Futures.cause(failure);
         int status = cause instanceof InvalidQueryException ? 400 : cause instanceof TimeoutException ? 504 : 503;
-        return ApiResponse.error(status, LogMessageFormatter.singleLine(Futures.message(failure)));
+        return ApiResponse.error(status, Futures.message(failure));
     }
 }
