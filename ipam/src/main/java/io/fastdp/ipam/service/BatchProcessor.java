@@ -17,6 +17,7 @@ import io.fastdp.ipam.gossip.AllocationCodec;
 import io.fastdp.mesh.gossip.Delivery;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
+import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,6 +61,10 @@ final class BatchProcessor {
     private final AtomicReference<@Nullable List<String>> targets = new AtomicReference<>();
 
     private Optional<String> writeFailure = Optional.empty();
+
+    /** The reachable peers, while the allocator has not been told of them because it takes no events. */
+    private Optional<Set<PeerName>> reachable = Optional.empty();
+
     private Instant nextTry = Instant.MIN;
     private volatile Optional<String> fault = Optional.empty();
 
@@ -118,7 +124,7 @@ final class BatchProcessor {
         return why.isEmpty() ? status : faulty(status, why.get());
     }
 
-    private static AllocatorStatus faulty(AllocatorStatus status, String why) {
+    private AllocatorStatus faulty(AllocatorStatus status, String why) {
         AllocatorStatus.Problems troubles = status.problems();
         return new AllocatorStatus(
                 why,
@@ -127,7 +133,7 @@ final class BatchProcessor {
                 status.defaultSubnet(),
                 status.rangeSize(),
                 status.active(),
-                status.entries(),
+                status.entries().stream().map(this::withReachability).toList(),
                 status.pendingClaims(),
                 status.pendingAllocates(),
                 new AllocatorStatus.Problems(
@@ -138,6 +144,12 @@ final class BatchProcessor {
                         troubles.abandonedRanges(),
                         troubles.gone(),
                         troubles.declaredGone()));
+    }
+
+    private AllocatorStatus.Entry withReachability(AllocatorStatus.Entry entry) {
+        boolean isKnown = reachable.map(peers -> peers.contains(entry.peer())).orElse(entry.known());
+        return new AllocatorStatus.Entry(
+                entry.token(), entry.size(), entry.peer(), entry.nickName(), isKnown, entry.version());
     }
 
     private void decide(Job job) {
@@ -176,6 +188,9 @@ final class BatchProcessor {
     }
 
     private void reject(Job job, String why) {
+        if (job.event() instanceof AllocatorEvent.PeersReachable event) {
+            reachable = Optional.of(event.peers());
+        }
         if (job.event() instanceof AllocatorEvent.Request request) {
             callers.answer(request.request(), new AllocatorReply.Failed(why));
         } else if (fault.isEmpty() && !job.isGossip() && !(job.event() instanceof AllocatorEvent.Tick)) {
@@ -202,6 +217,7 @@ final class BatchProcessor {
         if (writeFailure.isPresent()) {
             LOG.info("IPAM data can be persisted again");
             writeFailure = Optional.empty();
+            reachable = fault.isPresent() ? reachable : Optional.empty();
         }
         List<Runnable> now = List.copyOf(held);
         held.clear();

@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.assertj.core.api.Assertions;
@@ -79,6 +80,20 @@ class BatchProcessorTest {
                 .isCompletedWithValue(
                         new AllocatorReply.Failed("Error persisting address data: /weavedb: No space left on device"));
         assertThat(work.status().summary()).startsWith("Error persisting address data: ");
+    }
+
+    @Test
+    void statusFollowsTheReachablePeersWhileTheDiskRefusesWrites() {
+        PeerName owner = PeerName.parse("02:00:00:00:00:02");
+        logic.entries = List.of(new AllocatorStatus.Entry("10.32.0.0", SUBNET.size(), owner, "b", false, 0));
+        disk.failure = Optional.of("full");
+        work.processBatch(List.of(Job.ours(allocate(1, "a"))));
+
+        work.processBatch(List.of(Job.ours(new AllocatorEvent.PeersReachable(Set.of(owner)))));
+        assertThat(work.status().entries()).singleElement().matches(AllocatorStatus.Entry::known);
+
+        work.processBatch(List.of(Job.ours(new AllocatorEvent.PeersReachable(Set.of()))));
+        assertThat(work.status().entries()).noneMatch(AllocatorStatus.Entry::known);
     }
 
     @Test
@@ -196,6 +211,7 @@ class BatchProcessorTest {
     private static final class Rote implements AllocatorLogic {
         private final List<String> handled = new ArrayList<>();
         private Optional<String> refusal = Optional.empty();
+        private List<AllocatorStatus.Entry> entries = List.of();
         private boolean broken;
         private long now;
 
@@ -232,7 +248,7 @@ class BatchProcessorTest {
                     SUBNET,
                     SUBNET.size(),
                     0,
-                    List.of(),
+                    entries,
                     List.of(),
                     List.of(),
                     AllocatorStatus.Problems.NONE);

@@ -5,6 +5,8 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.log.Problem;
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
@@ -12,6 +14,7 @@ import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,7 +50,19 @@ record JoinOutcome(AgentReport report) {
     }
 
     boolean isHealthy() {
-        return isConnected() && live().allMatch(this::isInKernel);
+        return isConnected()
+                && live().allMatch(this::isInKernel)
+                && storageFault().isEmpty();
+    }
+
+    /** The reason why the agent cannot save its state, such as a full disk. No container gets an address then. */
+    private Optional<String> storageFault() {
+        return Stream.concat(
+                        report.ipam().stream().flatMap(ipam -> ipam.faults().stream()),
+                        report.problems().orElse(List.of()).stream()
+                                .filter(problem -> problem.code() == ProblemCode.STATE_NOT_SAVED)
+                                .map(Problem::text))
+                .findFirst();
     }
 
     /** Each end calls a connection established as soon as its own frames arrive. A large network's report has only this end. */
@@ -95,7 +110,12 @@ record JoinOutcome(AgentReport report) {
                 LogMessageFormatter.singleLine(each.peer().orElseThrow().nickName())));
         return byPath.keySet().stream()
                 .map(path -> "traffic to " + Abridged.join(byPath.get(path), MAX_NAMES) + " " + path)
-                .collect(Collectors.joining("; ", "joined: ", ""));
+                .collect(Collectors.joining(
+                        "; ",
+                        storageFault()
+                                .map(fault -> "connected, but containers cannot start: " + fault + "; ")
+                                .orElse("joined: "),
+                        ""));
     }
 
     private String path(ConnectionReport connection) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.diagnostics.report.ReportReader;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,5 +32,18 @@ class JoinOutcomeTest {
 
         assertThat(outcome.line()).contains(text);
         assertThat(List.of(outcome.isHealthy(), outcome.isFinal())).containsOnly(isHealthy);
+    }
+
+    @Test
+    void hostThatCannotSaveItsStateHasNotJoined() throws IOException {
+        String report = REPORT.formatted(true, "")
+                .replace(
+                        "\"Problems\": []",
+                        "\"Problems\": [{\"Code\": \"state_not_saved\", \"Text\": \"No space left\"}]");
+
+        JoinOutcome outcome = new JoinOutcome(ReportReader.parse(report));
+
+        assertThat(outcome.isHealthy()).isFalse();
+        assertThat(outcome.line()).startsWith("connected, but containers cannot start: No space left; traffic to b");
     }
 }
