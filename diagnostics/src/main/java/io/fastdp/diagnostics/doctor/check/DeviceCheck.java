@@ -21,6 +21,10 @@ import java.util.stream.Stream;
  * is likely to recur.
  */
 public final class DeviceCheck implements Check {
+    /** The kernel numbers a bridge's ports with ten bits, from 1. */
+    private static final int MAX_BRIDGE_PORTS = 1023;
+
+    private static final int FEW_FREE_PORTS = 20;
 
     @Override
     public List<Finding> of(NodeReadings readings) {
@@ -37,6 +41,7 @@ public final class DeviceCheck implements Check {
                 findings.add(down(bridge.get(), "local containers cannot reach any other container", readings));
             }
             ports(bridge.get(), readings, findings);
+            lackOfPorts(bridge.get(), devices).ifPresent(findings::add);
             devices.features().forEach(feature -> findings.add(enabled(feature, devices.bridge())));
         } else if (ours || readings.agent().state() == AgentSnapshot.State.RESPONDING) {
             findings.add(changed(
@@ -51,6 +56,24 @@ public final class DeviceCheck implements Check {
                     devices.lostNeighbours().get(0)));
         }
         return findings;
+    }
+
+    private static Optional<Finding> lackOfPorts(Link bridge, Devices devices) {
+        long used = devices.links().stream()
+                .filter(link -> link.master().equals(Optional.of(bridge.index())))
+                .count();
+        if (!bridge.isOfKind("bridge") || used < MAX_BRIDGE_PORTS - FEW_FREE_PORTS) {
+            return Optional.empty();
+        }
+        boolean isFull = used >= MAX_BRIDGE_PORTS;
+        return Optional.of(Finding.of(
+                isFull ? Severity.ERROR : Severity.WARNING,
+                "the bridge " + bridge.name()
+                        + (isFull
+                                ? " has no free port, so no further container can start"
+                                : " is about to run out of ports for containers"),
+                "move containers to other nodes; `fastdp ps` lists them",
+                used + " of " + MAX_BRIDGE_PORTS + " ports are in use"));
     }
 
     private static Finding enabled(BridgeFeature feature, String bridge) {

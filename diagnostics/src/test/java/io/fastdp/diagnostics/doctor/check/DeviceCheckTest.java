@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DeviceCheckTest {
@@ -27,6 +28,18 @@ class DeviceCheckTest {
     @Test
     void bridgeSetDownIsNamedFirst() {
         assertThat(SimulatedReadings.firstAfter(node -> node.setDown("weave"))).contains("weave is down");
+    }
+
+    @Test
+    void bridgeWithoutAFreePortIsNamedFirst() {
+        assertThat(SimulatedReadings.firstAfter(node -> IntStream.range(100, 100 + 1021)
+                        .forEach(index -> node.links.add(SimulatedReadings.link(
+                                index,
+                                "vethwepl" + index,
+                                "veth",
+                                3,
+                                node.links.get(0).flags())))))
+                .contains("the bridge weave has no free port");
     }
 
     @Test

@@ -145,7 +145,7 @@ public final class SimulatedReadings {
                 new LinkIndex(index),
                 name,
                 flags,
-                MacAddress.parse("02:00:00:00:00:%02x".formatted(index)),
+                MacAddress.parse("02:00:00:00:00:%02x".formatted(index & 0xff)),
                 1450,
                 master == 0 ? Optional.empty() : Optional.of(new LinkIndex(master)),
                 Optional.empty(),
