@@ -139,7 +139,7 @@ public final class CniInstaller {
 
     /** Sets the version of the active or pending configuration. All other bytes stay as they are. */
     void setVersion(Path directory, CniVersion version) throws IOException {
-        Path config = directory.resolve(Files.exists(directory.resolve(CONFIG)) ? CONFIG : PENDING);
+        Path config = activeOrPending(directory);
         try {
             String before = Files.readString(config, ISO_8859_1);
             Matcher found = Pattern.compile(ANY_VERSION).matcher(before);
@@ -154,6 +154,16 @@ public final class CniInstaller {
         } catch (IOException e) {
             throw failed("the CNI configuration", directory, Option.CONF_DIR, e);
         }
+    }
+
+    /** Whether {@link #setVersion} has changed the configuration. */
+    static boolean hasChosenVersion(Path directory) throws IOException {
+        Path config = activeOrPending(directory);
+        return Files.exists(config) && Files.readString(config, ISO_8859_1).contains("\"disableCheck\"");
+    }
+
+    private static Path activeOrPending(Path directory) {
+        return directory.resolve(Files.exists(directory.resolve(CONFIG)) ? CONFIG : PENDING);
     }
 
     private static String versionMember(String version) {

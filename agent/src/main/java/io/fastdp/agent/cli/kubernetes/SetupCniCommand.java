@@ -28,6 +28,8 @@ public final class SetupCniCommand {
     // The fallback where the default directory is read-only, as on GKE nodes.
     private static final String FALLBACK_PLUGIN_DIRECTORY = "/home/kubernetes/bin";
     private static final List<String> PACKAGED_PORTMAPS = List.of("/usr/lib/cni/portmap", "/usr/libexec/cni/portmap");
+    private static final String NOMAD_DIRECTORY = "opt/cni/config";
+
     public static final String CONFIG_DIRECTORY = "/" + CniNetworks.DIRECTORY;
 
     private final Path program;
@@ -62,7 +64,7 @@ public final class SetupCniCommand {
 
     public int run(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.SETUP_CNI.parse(arguments).requireWords(0, 0);
-        Optional<CniVersion> version = version(read);
+        Optional<CniVersion> chosen = version(read);
         String hairpin = variable("HAIRPIN_MODE").orElse("true");
         Optional<Boolean> isHairpin = BooleanText.parse(hairpin);
         if (isHairpin.isEmpty()) {
@@ -83,6 +85,7 @@ public final class SetupCniCommand {
         StandardPlugins standard = new StandardPlugins(plugins);
         installation.standardPlugins(bundled, standard);
         Path configurations = Path.of(root + read.value(Option.CONF_DIR));
+        Optional<CniVersion> version = chosen.isPresent() ? chosen : defaultVersion(configurations);
         installation.configuration(
                 configurations,
                 isHairpin.get(),
@@ -103,6 +106,12 @@ public final class SetupCniCommand {
                             + portmap(root, plugins));
         }
         return Console.OK;
+    }
+
+    /** A restarting Nomad client sends CHECK, and cuts its tasks off if the configuration's version lacks that command. */
+    private static Optional<CniVersion> defaultVersion(Path directory) throws IOException {
+        boolean isForNomad = directory.toAbsolutePath().normalize().endsWith(NOMAD_DIRECTORY);
+        return isForNomad && !CniInstaller.hasChosenVersion(directory) ? CniVersion.of("1.0.0") : Optional.empty();
     }
 
     private static Optional<CniVersion> version(Arguments read) throws UsageException {

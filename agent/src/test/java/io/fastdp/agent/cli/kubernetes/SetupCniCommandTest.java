@@ -102,6 +102,18 @@ class SetupCniCommandTest {
     }
 
     @Test
+    void nomadGetsAVersionThatCanCheckUnlessAnotherWasChosen() throws Exception {
+        Path config = host.resolve("opt/cni/config/10-weave.conflist");
+
+        setup("--conf-dir", "/opt/cni/config/");
+        assertThat(config).content().contains("\"cniVersion\": \"1.0.0\"");
+
+        setup("--conf-dir", "/opt/cni/config", "--cni-version", "0.4.0");
+        setup("--conf-dir", "/opt/cni/config");
+        assertThat(config).content().contains("\"cniVersion\": \"0.4.0\"");
+    }
+
+    @Test
     void unknownVersionChangesNothing() {
         assertThatThrownBy(() -> setup("--cni-version", "2"))
                 .hasMessageEndingWith("choose one of 0.3.0, 0.3.1, 0.4.0, 1.0.0, 1.1.0");

@@ -102,7 +102,7 @@ public enum Option implements CommandOption {
     CONF_DIR("--conf-dir DIRECTORY", "/" + CniNetworks.DIRECTORY, "Where to write the configuration."),
     CNI_VERSION("--cni-version VERSION", """
             Set the configuration's `cniVersion`, also in an existing file. Upgrades keep it. Nomad needs 0.4.0 or later.
-            Default for a new file: 0.3.0."""),
+            Default: 1.0.0 in Nomad's directory `/opt/cni/config`, and 0.3.0 for a new file elsewhere."""),
     CNI_ROOT("--host-root DIRECTORY", """
             Where the host's root directory is mounted, if the command runs in a container. The paths of `--plugin-dir`
             and `--conf-dir` are then relative to this directory."""),
