@@ -54,6 +54,8 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.IpPrefix;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -89,9 +91,8 @@ public final class Main {
             // The agent retries name look-ups when the network changes. Java would repeat the last failure for 10 s.
             Security.setProperty("networkaddress.cache.negative.ttl", "0");
         }
-        int status = run(System.out, System.err, Arrays.asList(arguments));
-        System.out.flush();
-        System.exit(status);
+        var out = new StandardOutput(new FileOutputStream(FileDescriptor.out), Path.of("/proc/self/fd/1"));
+        System.exit(out.finish(run(out.text(), System.err, Arrays.asList(arguments)), System.err));
     }
 
     /**

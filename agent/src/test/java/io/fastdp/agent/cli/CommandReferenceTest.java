@@ -145,7 +145,9 @@ class CommandReferenceTest {
             String users = entry.term().matches("[01]") ? "all that list no statuses of their own" : links(commands);
             (isOption(entry) ? page : statuses).append(row(entry) + " " + users + " |\n");
         });
-        page.append(statuses);
+        page.append(statuses)
+                .append("| `" + StandardOutput.NOT_WRITTEN
+                        + "` | The command succeeded, but its output could not be written to a file. | all |\n");
     }
 
     private static Stream<Entry> entries(CommandHelp command) {

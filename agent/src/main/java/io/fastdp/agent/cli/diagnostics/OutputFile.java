@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.diagnostics;
 import io.fastdp.base.file.IoReason;
 import io.fastdp.base.file.PrivateFiles;
 import io.fastdp.feature.cli.Console;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -48,7 +49,7 @@ record OutputFile(String name, Console console) {
     int write(Content content) {
         try {
             if (isStandardOutput()) {
-                content.writeTo(console.out());
+                content.writeTo(standardOutput());
             } else {
                 try (OutputStream out = create()) {
                     content.writeTo(out);
@@ -62,6 +63,19 @@ record OutputFile(String name, Console console) {
                     isOnReadOnlyFileSystem() ? "; choose another directory, or the file - for standard output" : "";
             return console.failed("cannot write " + this + ": " + IoReason.of(e) + advice);
         }
+    }
+
+    /** Throws after a write error, so that a capture ends with its reader. */
+    private OutputStream standardOutput() {
+        return new FilterOutputStream(console.out()) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                out.write(bytes, offset, length);
+                if (console.out().checkError()) {
+                    throw new IOException("its reader has gone, or its disk is full");
+                }
+            }
+        };
     }
 
     /** The working directory of the agent's container is read-only. */
