@@ -1,5 +1,6 @@
 package io.fastdp.netlink;
 
+import java.net.InetAddress;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -15,6 +16,11 @@ import org.junit.jupiter.api.Assumptions;
 public final class KernelAccess {
     private static final int CAP_NET_ADMIN = 12;
     private static final boolean MAY_CREATE_NAMESPACES = createsNamespace();
+
+    static {
+        // The JDK chooses this address once. In a new namespace, whose loopback device is down, it would choose ::1.
+        var unused = InetAddress.getLoopbackAddress();
+    }
 
     private KernelAccess() {}
 
