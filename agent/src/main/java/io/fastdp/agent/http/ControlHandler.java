@@ -105,7 +105,7 @@ final class ControlHandler {
     }
 
     private static ApiResponse connected(List<String> problems) {
-        return problems.isEmpty() ? ApiResponse.ok("") : ApiResponse.error(400, String.join("\n", problems));
+        return problems.isEmpty() ? ApiResponse.ok("") : ApiResponse.errors(400, problems);
     }
 
     private CompletionStage<ApiResponse> forget(ApiRequest request) {

@@ -1,5 +1,7 @@
 package io.fastdp.feature.http;
 
+import java.util.stream.Collectors;
+import java.util.List;
 import io.fastdp.base.log.LogMessageFormatter;
 import java.util.Iterator;
 import java.util.Map;
@@ -82,7 +84,12 @@ public record ApiResponse(
 
     /** An error in one line. */
     public static ApiResponse error(int status, String line) {
-        return text(status, LogMessageFormatter.singleLine(line) + "\n");
+        return errors(status, List.of(line));
+    }
+
+    /** Several errors, each in one line. */
+    public static ApiResponse errors(int status, List<String> lines) {
+        return text(status, lines.stream().map(line -> LogMessageFormatter.singleLine(line) + "\n").collect(Collectors.joining()));
     }
 
     /** The response to a request whose work an executor has rejected. */
