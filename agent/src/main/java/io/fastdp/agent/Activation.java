@@ -12,6 +12,7 @@ import io.fastdp.controller.gateway.RoutedFilter;
 import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.neighbour.LocalEndpointWatch;
 import io.fastdp.controller.ports.PortGuard;
+import io.fastdp.controller.shares.SharedResource;
 import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.feature.Feature;
 import io.fastdp.feature.Node;
@@ -73,7 +74,8 @@ record Activation(AgentContext agent, AgentCore core) {
                 bridge.routerPort(),
                 agent.queue,
                 core.host().bridge().devices()::alarm,
-                core.programmer().notifications()));
+                core.programmer().notifications(),
+                port -> agent.shares.record(port, SharedResource.MAC_ADDRESSES)));
         forwarding.loop().start();
         core.devices().dataPath().start();
         forwarding.sleeve().ifPresent(SleeveForwarder::start);

@@ -11,7 +11,9 @@ import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.kernel.IpsecSetup;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.loop.EventQueue;
+import io.fastdp.controller.shares.ExceededShares;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
+import io.fastdp.diagnostics.lookup.DockerContainers;
 import io.fastdp.feature.FeatureContext;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
@@ -35,6 +37,7 @@ final class AgentContext {
     final IpsecSetup encryption;
 
     final RunningFeatures features;
+    final ExceededShares shares;
     final AlignedClock clock = AlignedClock.start();
     final EventQueue queue = new EventQueue();
     final ProgrammerCounters kernelCounters = new ProgrammerCounters();
@@ -59,6 +62,8 @@ final class AgentContext {
         this.encryption = new IpsecSetup(kernel, config.mesh());
 
         ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
+        this.shares = new ExceededShares(clock, container -> DockerContainers.nameOf(docker, container));
+        problems.watch(shares::problems);
         this.features = new RunningFeatures(new FeatureContext(config, self, kernel, clock, problems, docker, parts));
     }
 

@@ -12,6 +12,8 @@ import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.membership.Members;
+import io.fastdp.controller.shares.ExceededShares;
+import io.fastdp.controller.shares.SharedResource;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
@@ -36,6 +38,7 @@ final class AgentFacade implements AgentControl {
     private final String version = ProgramVersion.text();
     private final HostResourceNames parts;
     private final AgentExtension extension;
+    private final ExceededShares shares;
     private final Supplier<CompletionStage<String>> handBack;
     private final Supplier<Optional<RunningAgent>> agent;
 
@@ -50,11 +53,13 @@ final class AgentFacade implements AgentControl {
     AgentFacade(
             HostResourceNames parts,
             AgentExtension extension,
+            ExceededShares shares,
             Supplier<CompletionStage<String>> handBack,
             Supplier<Optional<RunningAgent>> agent) {
         this.agent = agent;
         this.parts = parts;
         this.extension = extension;
+        this.shares = shares;
         this.handBack = handBack;
     }
 
@@ -112,6 +117,11 @@ final class AgentFacade implements AgentControl {
     @Override
     public Optional<DnsService> names() {
         return agent.get().flatMap(running -> running.core().host().names());
+    }
+
+    @Override
+    public void onTooManyConnections(InetAddress client) {
+        shares.record(client, SharedResource.HTTP_CONNECTIONS);
     }
 
     @Override

@@ -30,6 +30,7 @@ final class AgentStartup {
         AgentFacade facade = new AgentFacade(
                 HostResourceNames.of(agent.config),
                 agent.extension,
+                agent.shares,
                 succession::handBack,
                 () -> Optional.ofNullable(published.get()));
         DoctorRpcHandler findings = new DoctorRpcHandler(

@@ -79,6 +79,7 @@ record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding)
             attached.follow(agent.parts.add(ProbeReplyFilter.open(agent.kernel, MacAddress.of(agent.self.value()))));
         }
         devices.dataPath().follow(attached);
+        agent.shares.follow(attached::lastPublished);
         Attacher attacher = devices.attacher();
         RoutedFilter routed =
                 new RoutedFilter(agent.config, agent.kernel, forwarding.members()::nodeAddresses, agent.problems);
@@ -96,6 +97,7 @@ record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding)
                 forwarding.mesh(),
                 agent.config.identity().dbPrefix(),
                 () -> forwarding.loop().state().endpoints(),
-                agent.config.ipam().isolation()));
+                agent.config.ipam().isolation(),
+                agent.shares));
     }
 }

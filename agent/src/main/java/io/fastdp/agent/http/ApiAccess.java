@@ -32,7 +32,7 @@ final class ApiAccess implements AutoCloseable {
             Set.of(CaptureRpcHandler.KIND.name(), DropsRpcHandler.KIND.name());
 
     private final boolean isRestricted;
-    private final ExecutorService lookups = Threads.pool("fastdp-caller", 1, HttpConnection.Pipeline.MAX_CONNECTIONS);
+    private final ExecutorService lookups = Threads.pool("fastdp-caller", 1, ClientConnections.LIMIT);
 
     ApiAccess(boolean isRestricted) {
         this.isRestricted = isRestricted;

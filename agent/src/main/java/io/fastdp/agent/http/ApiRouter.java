@@ -18,6 +18,7 @@ import io.fastdp.feature.Feature;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.feature.http.HttpPath;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -59,6 +60,10 @@ final class ApiRouter {
 
     BrowserGuard browsers() {
         return browsers;
+    }
+
+    void onTooManyConnections(InetAddress client) {
+        agent.onTooManyConnections(client);
     }
 
     MetricsHistory history() {

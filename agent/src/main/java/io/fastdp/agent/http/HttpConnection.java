@@ -344,6 +344,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             ctx.fireChannelRead(message);
         }
 
+        /** Whether the agent is working on a request, as opposed to waiting for the client. */
+        boolean isBusy() {
+            return phase == Phase.WORKING || phase == Phase.WAITING;
+        }
+
         /** Enters a phase and starts its timeout. */
         void enter(Phase next) {
             stop();
@@ -382,34 +387,34 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    /** Sets up the netty pipeline of a client connection, with a size limit at every stage. Thread-safe. */
+    /** Sets up the netty pipeline of each connection to one listener, with a size limit at every stage. */
     static final class Pipeline extends ChannelInitializer<Channel> {
         private static final int MAX_LINE = 16 << 10; // room for a report format
         private static final int MAX_HEADERS = 16 << 10;
         private static final int MAX_CHUNK = 8 << 10;
         private static final int MAX_BODY = 64 << 10;
-        /** Far more than local clients ever open; keeps a listener from exhausting file descriptors. */
-        static final int MAX_CONNECTIONS = 128;
 
         private final ListenerRole surface;
         private final ApiRouter router;
         private final ChannelGroup clients;
+        private final ClientConnections connections;
 
         Pipeline(ListenerRole surface, ApiRouter router, ChannelGroup clients) {
             this.surface = surface;
             this.router = router;
             this.clients = clients;
+            this.connections = new ClientConnections(router::onTooManyConnections);
         }
 
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // a close is not waited for
         protected void initChannel(Channel channel) {
-            if (clients.size() >= MAX_CONNECTIONS) {
+            HttpConnection.Deadline deadline = new HttpConnection.Deadline();
+            if (!connections.add(channel, deadline::isBusy)) {
                 channel.close();
                 return;
             }
             clients.add(channel);
-            HttpConnection.Deadline deadline = new HttpConnection.Deadline();
             channel.pipeline()
                     .addLast(deadline)
                     .addLast(new HttpServerCodec(new HttpDecoderConfig()

@@ -39,6 +39,9 @@ public interface AgentControl {
         return Optional.empty();
     }
 
+    /** Reports a client that holds more than its share of the connections to an HTTP port. */
+    default void onTooManyConnections(InetAddress client) {}
+
     /** The client for RPC requests to other nodes; empty while the agent is starting. */
     default Optional<PeerRpc> peerRpc() {
         return Optional.empty();

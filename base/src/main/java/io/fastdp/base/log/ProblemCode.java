@@ -79,6 +79,8 @@ public enum ProblemCode {
     STATE_NOT_SAVED,
     /** A table has reached its size limit, and refuses entries of other nodes. */
     TABLE_FULL,
+    /** A container or another client has exceeded its share of a resource that all need. */
+    SHARE_EXCEEDED,
     /** Network policies exist but are not enforced. */
     POLICIES_NOT_ENFORCED,
     /** Network policies are invalid or may be stale. */

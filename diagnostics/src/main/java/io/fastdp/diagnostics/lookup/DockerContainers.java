@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.lookup;
 
 import com.google.common.base.Suppliers;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.diagnostics.lookup.ContainerRuntime.Inspected;
 import io.fastdp.diagnostics.lookup.ContainerRuntime.Listed;
 import java.io.IOException;
@@ -23,6 +24,11 @@ public final class DockerContainers {
 
     public DockerContainers(ContainerRuntime api) {
         this.api = api;
+    }
+
+    /** Asks Docker anew for the name of an attached container. */
+    public static Optional<String> nameOf(ContainerRuntime api, Attachment container) {
+        return new DockerContainers(api).of(LocalInterface.of(container)).map(Listed::name);
     }
 
     /** The error, if a request to Docker failed. */

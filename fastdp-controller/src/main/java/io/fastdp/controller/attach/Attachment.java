@@ -176,6 +176,14 @@ public record Attachment(
         return identifier.isPresent() && network.isEmpty();
     }
 
+    /** Names the container and its port for the operator. The runtime's name, if known, replaces the identifier. */
+    public String describe(Optional<String> runtimeName) {
+        return pod.map(name -> "pod " + name)
+                        .or(() -> runtimeName.or(this::identifier).map(id -> "container " + id))
+                        .orElse("a container")
+                + " (port " + hostLink + ")";
+    }
+
     /** The addresses without prefix lengths. */
     public Set<InetAddress> addresses() {
         return Stream.concat(prefixes.stream().map(IpPrefix::address), remembered.stream())

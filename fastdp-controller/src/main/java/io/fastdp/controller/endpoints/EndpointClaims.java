@@ -83,12 +83,30 @@ public final class EndpointClaims {
 
     /** Adds received claims, up to limits that bound the memory a hostile peer can take. */
     public Merge merge(Collection<EndpointClaim> received) {
-        return merge(received, MAX_CLAIMS, MAX_CLAIMS_PER_PEER);
+        return makeRoom(received).merge(received, MAX_CLAIMS, MAX_CLAIMS_PER_PEER);
     }
 
     /** Adds claims that this node has made, for which there is always room. */
     Merge mergeOwn(Collection<EndpointClaim> made) {
-        return merge(made, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        return makeRoom(made).merge(made, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Forgets the withdrawals of the peers whose shares are nearly full. Otherwise one container that keeps changing its
+     * addresses would leave no room for the others on its node. A peer corrects a late claim that revives an address.
+     */
+    private EndpointClaims makeRoom(Collection<EndpointClaim> added) {
+        Map<PeerName, PeerClaims> changed = new HashMap<>();
+        for (EndpointClaim claim : added) {
+            PeerClaims stored = packed(claim.peer());
+            if (stored.size() >= MAX_CLAIMS_PER_PEER / 4 * 3 && stored.hasWithdrawals()) {
+                int aboutPeer = stored.position(ABOUT_PEER);
+                changed.computeIfAbsent(
+                        claim.peer(),
+                        peer -> stored.without(position -> position != aboutPeer && !stored.isPresent(position)));
+            }
+        }
+        return replace(changed);
     }
 
     private Merge merge(Collection<EndpointClaim> received, int limit, int limitPerPeer) {
@@ -101,7 +119,12 @@ public final class EndpointClaims {
             EndpointClaim known = accepted.getOrDefault(claim.peer(), Map.of()).get(claim.mac());
             known = known == null ? stored.get(claim.mac()) : known;
             if (known == null) {
-                if (size + added.size() >= limit || stored.size() + added.count(claim.peer()) >= limitPerPeer) {
+                int ofPeer = stored.size() + added.count(claim.peer());
+                // This keeps the withdrawals that makeRoom() has forgotten from returning through gossip for ever.
+                if (!claim.present() && !claim.isAboutPeer() && ofPeer >= limitPerPeer / 2) {
+                    continue;
+                }
+                if (size + added.size() >= limit || ofPeer >= limitPerPeer) {
                     refused.add(claim.peer());
                     continue;
                 }

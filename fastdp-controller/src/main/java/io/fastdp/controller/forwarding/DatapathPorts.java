@@ -19,8 +19,7 @@ import java.util.Set;
  * @param vxlan VXLAN vports by UDP port
  * @param ownUdpPort the UDP port on which this node receives VXLAN; unlike the other VXLAN vports, its vport is never
  *     closed
- * @param upcallPortId the netlink port id of the agent's socket for upcalls; the kernel ignores it if the datapath
- *     selects the socket by CPU
+ * @param upcallPortId the netlink port id of the agent's socket for heartbeats
  */
 public record DatapathPorts(
         ContainerPorts access,

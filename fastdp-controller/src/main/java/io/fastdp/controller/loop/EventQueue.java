@@ -23,7 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * <ul>
  *   <li>Control events are never dropped, except excessive messages from one peer.
  *   <li>Events that carry a frame (flow table misses, and frames relayed by sleeve) are bounded. Further ones are
- *       dropped and counted, as the kernel itself would do.
+ *       dropped and counted, as the kernel itself would do. Heartbeats have a limit of their own.
  *   <li>Of the mesh topology and of the peers' address announcements, only the newest version is kept.
  *   <li>Consecutive {@code LocalSeen} events, which report local MAC addresses, are merged, since an event with one
  *       address costs as much to handle as one with thousands.
@@ -45,6 +45,7 @@ public final class EventQueue implements EventSink {
     private final Queue<AgentEvent> control = new ArrayDeque<>();
     private final Multiset<Long> peerMessages = HashMultiset.create();
     private final Queue<AgentEvent> misses = new ArrayDeque<>();
+    private int queuedHeartbeats;
     private final Queue<Posted> countRequests = new ArrayDeque<>();
 
     /** Ordered by generation, since two threads may post their changes in the wrong order. */
@@ -87,10 +88,12 @@ public final class EventQueue implements EventSink {
         if (event instanceof AgentEvent.FrameMissed
                 || event instanceof AgentEvent.FrameRelayed
                 || event instanceof AgentEvent.HeartbeatArrived) {
-            if (misses.size() >= MAX_QUEUED_FRAMES) {
+            boolean isHeartbeat = isRoutine(event);
+            if ((isHeartbeat ? queuedHeartbeats : misses.size() - queuedHeartbeats) >= MAX_QUEUED_FRAMES) {
                 droppedFrames++;
             } else {
                 misses.add(event);
+                queuedHeartbeats += isHeartbeat ? 1 : 0;
             }
         } else if (event instanceof AgentEvent.MeshChanged changed) {
             view.put(changed.view());
@@ -145,6 +148,7 @@ public final class EventQueue implements EventSink {
         claims.take().map(AgentEvent.EndpointsChanged::new).ifPresent(batch::add);
         batch.addAll(misses);
         misses.clear();
+        queuedHeartbeats = 0;
         while (!countRequests.isEmpty() && countRequests.element().nanoTime() - requestsUntil <= 0) {
             batch.add(countRequests.remove().event());
         }

@@ -1,6 +1,8 @@
 package io.fastdp.controller.neighbour;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Multiset;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.controller.forwarding.AgentEvent;
@@ -11,36 +13,54 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Tracks the MAC addresses on the bridge's local ports and the bridge's own IP addresses, and turns netlink
  * notifications about them into agent events. No I/O; confined to the calling thread.
  */
 final class LocalEndpointTracker {
+    /** Further addresses behind one container's port are ignored, because every node would store them. */
+    static final int MAX_PER_PORT = 1024;
+
     private final LinkIndex bridge;
     private final Optional<LinkIndex> routerPort;
     private final Map<MacAddress, LinkIndex> local = new HashMap<>();
+    private final Multiset<LinkIndex> counts = HashMultiset.create();
+    private final Consumer<LinkIndex> onExcess;
+
+    /** The ports to bridges and other devices that the operator has attached, which have no limit. */
+    private final Set<LinkIndex> towardsBridges = new HashSet<>();
+
     private final Set<LinkIndex> towardsPeers = new HashSet<>();
     private final Set<InetAddress> addresses = new HashSet<>();
     private MacAddress bridgeMac = MacAddress.ZERO;
 
-    LocalEndpointTracker(LinkIndex bridge, Optional<LinkIndex> routerPort) {
+    /** @param onExcess is told of a port for each of its addresses that is ignored */
+    LocalEndpointTracker(LinkIndex bridge, Optional<LinkIndex> routerPort, Consumer<LinkIndex> onExcess) {
+        this.onExcess = onExcess;
         this.bridge = bridge;
         this.routerPort = routerPort;
     }
 
     /** Replaces the state by the kernel's tables. */
     AgentEvent load(MacAddress newBridgeMac, Collection<FdbEntry> entries, Collection<InterfaceAddress> ownAddresses) {
+        // Known addresses keep their places in a port's share.
+        List<FdbEntry> knownFirst = entries.stream()
+                .sorted(Comparator.comparing(entry -> !local.containsKey(entry.mac())))
+                .toList();
         local.clear();
+        counts.clear();
         addresses.clear();
         bridgeMac = newBridgeMac;
-        entries.forEach(entry -> onEntry(entry, true));
+        knownFirst.forEach(entry -> onEntry(entry, true));
         ownAddresses.forEach(address -> addresses.add(address.prefix().address()));
         return new AgentEvent.LocalsListed(
                 ImmutableSet.copyOf(local.keySet()), bridgeMac, ImmutableSet.copyOf(addresses));
@@ -52,13 +72,28 @@ final class LocalEndpointTracker {
             return Optional.empty();
         }
         MacAddress mac = entry.mac();
-        if (present && !leadsToPeers(entry.port())) {
-            boolean known = entry.port().equals(local.put(mac, entry.port()));
-            return known ? Optional.empty() : Optional.of(new AgentEvent.LocalSeen(mac));
+        LinkIndex port = entry.port();
+        boolean isAtKnownPort = port.equals(local.get(mac));
+        if (present && !leadsToPeers(port)) {
+            if (isAtKnownPort) {
+                return Optional.empty();
+            }
+            if (counts.count(port) < MAX_PER_PORT || towardsBridges.contains(port)) {
+                remove(mac);
+                local.put(mac, port);
+                counts.add(port);
+                return Optional.of(new AgentEvent.LocalSeen(mac));
+            }
+            onExcess.accept(port);
         }
-        // Seen behind a port to peers, or removed from the port that it is known at.
-        boolean gone = present ? local.remove(mac) != null : local.remove(mac, entry.port());
+        // Seen behind a port to peers or a full one, or removed from the port that it is known at.
+        boolean gone = (present || isAtKnownPort) && remove(mac);
         return gone ? Optional.of(new AgentEvent.LocalUnseen(mac)) : Optional.empty();
+    }
+
+    private boolean remove(MacAddress mac) {
+        LinkIndex port = local.remove(mac);
+        return port != null && counts.remove(port);
     }
 
     boolean leadsToPeers(LinkIndex port) {
@@ -72,11 +107,15 @@ final class LocalEndpointTracker {
     void onLink(Link link) {
         if (DeviceNames.isTunnel(link) || link.name().equals(DeviceNames.ROUTER_PORT)) {
             towardsPeers.add(link.index());
+        } else if (!DeviceNames.isContainerPort(link)
+                && link.master().filter(bridge::equals).isPresent()) {
+            towardsBridges.add(link.index());
         }
     }
 
     void onLinkRemoved(LinkIndex link) {
         towardsPeers.remove(link);
+        towardsBridges.remove(link);
     }
 
     /** Ignores addresses of the ports themselves, the probes' address, entries for single VLANs, and other bridges. */
@@ -95,7 +134,7 @@ final class LocalEndpointTracker {
                 .filter(entry -> entry.getValue().equals(port))
                 .map(Map.Entry::getKey)
                 .toList();
-        gone.forEach(local::remove);
+        gone.forEach(this::remove);
         return gone.stream().<AgentEvent>map(AgentEvent.LocalUnseen::new).toList();
     }
 

@@ -21,6 +21,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +63,7 @@ public final class LocalEndpointWatch implements Closeable {
     private LocalEndpointWatch(
             RouteEvents events,
             RouteNetlink route,
+            LocalEndpointTracker view,
             LinkIndex bridge,
             Optional<LinkIndex> routerPort,
             EventSink listener,
@@ -71,7 +73,7 @@ public final class LocalEndpointWatch implements Closeable {
         this.events = events;
         this.route = route;
         this.bridge = bridge;
-        this.view = new LocalEndpointTracker(bridge, routerPort);
+        this.view = view;
         this.watch = new LinkFaultLogger(bridge, routerPort);
         this.listener = listener;
         this.alarm = alarm;
@@ -92,7 +94,8 @@ public final class LocalEndpointWatch implements Closeable {
             Optional<LinkIndex> routerPort,
             EventSink listener,
             Runnable alarm,
-            BridgeNotifications notifications)
+            BridgeNotifications notifications,
+            Consumer<LinkIndex> onTooManyAddresses)
             throws NetlinkException {
         RouteEvents events = RouteEvents.open(kernel, GROUPS);
         RouteNetlink route;
@@ -102,8 +105,15 @@ public final class LocalEndpointWatch implements Closeable {
             events.close();
             throw e;
         }
-        LocalEndpointWatch endpoints =
-                new LocalEndpointWatch(events, route, bridge, routerPort, listener, alarm, notifications);
+        LocalEndpointWatch endpoints = new LocalEndpointWatch(
+                events,
+                route,
+                new LocalEndpointTracker(bridge, routerPort, onTooManyAddresses),
+                bridge,
+                routerPort,
+                listener,
+                alarm,
+                notifications);
         notifications.onSubscribed();
         endpoints.reader.start();
         return endpoints;

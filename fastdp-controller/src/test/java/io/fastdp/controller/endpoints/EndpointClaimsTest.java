@@ -9,6 +9,7 @@ import static io.fastdp.controller.endpoints.TestClaims.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import io.fastdp.controller.forwarding.PersistentMap;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -202,6 +204,24 @@ class EndpointClaimsTest {
     }
 
     @Test
+    void withdrawalsLeaveRoomForNewEndpoints() {
+        EndpointClaims claims = EndpointClaims.NONE;
+        for (int first = 1; first < 3 * EndpointClaims.MAX_CLAIMS_PER_PEER; first += 4096) {
+            List<Integer> macs = IntStream.range(first, first + 4096).boxed().toList();
+
+            EndpointClaims.Merge added = claims.merge(Lists.transform(macs, mac -> present(1, mac, 1)));
+
+            assertThat(added.refused()).isEmpty();
+            claims = added.claims()
+                    .merge(Lists.transform(macs, mac -> gone(1, mac, 2)))
+                    .claims();
+            assertThat(claims.of(peer(1)))
+                    .hasSizeLessThan(EndpointClaims.MAX_CLAIMS_PER_PEER)
+                    .allSatisfy((mac, claim) -> assertThat(claim.present()).isFalse());
+        }
+    }
+
+    @Test
     void theAnnouncedMtuOfAPeerIsLimited() {
         EndpointClaims claims = merged(
                 present(1, 0, 5, "0.0.5.170"),
@@ -277,21 +297,19 @@ class EndpointClaimsTest {
     }
 
     @Test
-    void aPeerMayClaimSoManyAddressesAndNoMoreUntilOldOnesAreForgotten() {
+    void aPeerMayClaimSoManyAddressesAndNoMoreUntilItWithdrawsOne() {
         List<EndpointClaim> received = new ArrayList<>();
         for (int i = 1; i <= EndpointClaims.MAX_CLAIMS_PER_PEER; i++) {
-            received.add(gone(1, i, AT_NOW));
+            received.add(present(1, i, AT_NOW));
         }
         EndpointClaims full = EndpointClaims.NONE.merge(received).claims();
         List<EndpointClaim> more =
-                List.of(present(1, 1, AT_NOW + 1), present(1, 99_999, AT_NOW), present(2, 99_999, AT_NOW));
+                List.of(gone(1, 1, AT_NOW + 1), present(1, 99_999, AT_NOW), present(2, 99_999, AT_NOW));
 
         EndpointClaims.Merge merge = full.merge(more);
 
         assertThat(merge.news()).containsExactly(more.get(0), more.get(2));
-        EndpointClaims later =
-                merge.claims().without(p -> false, NOW + Duration.ofHours(1).toMillis());
-        assertThat(later.merge(more).news()).containsExactly(more.get(1));
+        assertThat(merge.claims().merge(more).news()).containsExactly(more.get(1));
     }
 
     @Test

@@ -67,7 +67,8 @@ class BridgeWatchKernelTest {
                 Optional.of(node.link(DeviceNames.ROUTER_PORT).index()),
                 changes::add,
                 alarms::release,
-                neighbours.notifications());
+                neighbours.notifications(),
+                port -> {});
     }
 
     private AgentEvent await(Predicate<AgentEvent> wanted) throws InterruptedException {

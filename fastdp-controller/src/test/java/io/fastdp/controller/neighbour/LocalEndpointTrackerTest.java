@@ -3,6 +3,7 @@ package io.fastdp.controller.neighbour;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.controller.forwarding.AgentEvent;
@@ -14,9 +15,11 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkDetails;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LocalEndpointTrackerTest {
@@ -27,7 +30,9 @@ class LocalEndpointTrackerTest {
     private static final MacAddress BRIDGE_MAC = MacAddress.parse("00:00:00:00:00:01");
     private static final MacAddress MAC = MacAddress.parse("0a:58:0a:20:00:05");
 
-    private final LocalEndpointTracker view = new LocalEndpointTracker(BRIDGE, Optional.of(ROUTER_PORT));
+    private final List<LinkIndex> excessive = new ArrayList<>();
+    private final LocalEndpointTracker view =
+            new LocalEndpointTracker(BRIDGE, Optional.of(ROUTER_PORT), excessive::add);
 
     private static FdbEntry learnt(LinkIndex port) {
         return entry(port, MAC, FdbEntry.LEARNT, OptionalInt.empty());
@@ -39,6 +44,35 @@ class LocalEndpointTrackerTest {
 
     private AgentEvent load(FdbEntry... entries) {
         return view.load(BRIDGE_MAC, List.of(entries), List.of());
+    }
+
+    private static List<FdbEntry> flood(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(number -> entry(
+                        POD_PORT, MacAddress.of(0x0200_0000_0000L + number), FdbEntry.LEARNT, OptionalInt.empty()))
+                .toList();
+    }
+
+    @Test
+    void aPortBeyondItsShareIsReportedAndDoesNotAffectOthers() {
+        List<FdbEntry> flood = flood(LocalEndpointTracker.MAX_PER_PORT + 2);
+
+        assertThat(flood.stream().flatMap(each -> view.onEntry(each, true).stream()))
+                .hasSize(LocalEndpointTracker.MAX_PER_PORT);
+        assertThat(excessive).containsExactly(POD_PORT, POD_PORT);
+        assertThat(view.onEntry(learnt(OTHER_POD_PORT), true)).contains(new AgentEvent.LocalSeen(MAC));
+
+        view.onEntry(flood.get(0), false);
+        assertThat(view.onEntry(learnt(POD_PORT), true)).contains(new AgentEvent.LocalSeen(MAC));
+    }
+
+    @Test
+    void knownAddressesOfAFullPortSurviveASnapshot() {
+        List<FdbEntry> flood = flood(2 * LocalEndpointTracker.MAX_PER_PORT);
+
+        AgentEvent first = view.load(BRIDGE_MAC, flood, List.of());
+
+        assertThat(view.load(BRIDGE_MAC, Lists.reverse(flood), List.of())).isEqualTo(first);
     }
 
     @Test

@@ -66,7 +66,7 @@ class LocalEndpointWatchTest {
 
     private LocalEndpointWatch start(EventSink listener) throws NetlinkException {
         return LocalEndpointWatch.start(
-                kernel, bridge, Optional.of(routerPort), listener, () -> {}, neighbours.notifications());
+                kernel, bridge, Optional.of(routerPort), listener, () -> {}, neighbours.notifications(), port -> {});
     }
 
     private AgentEvent next() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.fastdp.dns;
 
+import io.fastdp.controller.shares.FairPool;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -18,6 +19,7 @@ import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a client that has disconnected needs no response
 final class DnsListener implements AutoCloseable {
-    private static final int MAX_TCP_CLIENTS = 256;
+    private static final int MAX_TCP_CLIENTS = 512;
 
     /** TCP connections are closed after this time. RFC 7766 lets a server close them at any time. */
     private static final Duration TCP_CONNECTION_LIFETIME = Duration.ofSeconds(30);
@@ -45,7 +47,7 @@ final class DnsListener implements AutoCloseable {
     private final List<Channel> sockets = new ArrayList<>();
 
     /** Confined to the event loop. */
-    private int clients;
+    private final FairPool clients;
 
     /** Another socket is bound to the port. */
     static final class PortInUseException extends IOException {
@@ -56,7 +58,8 @@ final class DnsListener implements AutoCloseable {
         }
     }
 
-    private DnsListener(QueryDispatcher responder) {
+    private DnsListener(QueryDispatcher responder, Consumer<InetAddress> onTooManyConnections) {
+        this.clients = new FairPool(MAX_TCP_CLIENTS, onTooManyConnections);
         this.responder = responder;
     }
 
@@ -66,9 +69,13 @@ final class DnsListener implements AutoCloseable {
      * @param beforeBind runs when the sockets are ready, directly before they are bound
      */
     static DnsListener open(
-            EventLoopGroup loop, InetSocketAddress address, QueryDispatcher responder, Runnable beforeBind)
+            EventLoopGroup loop,
+            InetSocketAddress address,
+            QueryDispatcher responder,
+            Consumer<InetAddress> onTooManyConnections,
+            Runnable beforeBind)
             throws IOException {
-        DnsListener server = new DnsListener(responder);
+        DnsListener server = new DnsListener(responder, onTooManyConnections);
         server.sockets.add(server.await(new Bootstrap()
                 .group(loop)
                 .channel(NioDatagramChannel.class)
@@ -106,15 +113,14 @@ final class DnsListener implements AutoCloseable {
     }
 
     private void accept(Channel client) {
-        if (clients >= MAX_TCP_CLIENTS) {
+        if (!(client.remoteAddress() instanceof InetSocketAddress remote) || !clients.tryAcquire(remote.getAddress())) {
             client.close();
             return;
         }
-        clients++;
         Future<?> end = client.eventLoop()
                 .schedule(() -> client.close(), TCP_CONNECTION_LIFETIME.toSeconds(), TimeUnit.SECONDS);
         client.closeFuture().addListener(closed -> {
-            clients--;
+            clients.release(remote.getAddress());
             end.cancel(false);
         });
         UpstreamForwarder.addTcpFraming(client);

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -22,9 +24,15 @@ final class DnsListeners implements AutoCloseable {
     private final EventLoopGroup loop;
     private final PortConflicts conflicts;
     private final StandbyForwarderClient standby;
+    private final Consumer<InetAddress> onTooManyConnections;
     private final Map<InetSocketAddress, DnsListener> open = new ConcurrentHashMap<>();
 
-    DnsListeners(EventLoopGroup loop, PortConflicts conflicts, StandbyForwarderClient standby) {
+    DnsListeners(
+            EventLoopGroup loop,
+            PortConflicts conflicts,
+            StandbyForwarderClient standby,
+            Consumer<InetAddress> onTooManyConnections) {
+        this.onTooManyConnections = onTooManyConnections;
         this.loop = loop;
         this.conflicts = conflicts;
         this.standby = standby;
@@ -66,7 +74,7 @@ final class DnsListeners implements AutoCloseable {
             return conflict;
         }
         try {
-            open.put(address, DnsListener.open(loop, address, responder, standby::release));
+            open.put(address, DnsListener.open(loop, address, responder, onTooManyConnections, standby::release));
             conflicts.bound(address);
             return Optional.empty();
         } catch (DnsListener.PortInUseException e) {

@@ -9,6 +9,8 @@ import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DockerBridges;
 import io.fastdp.controller.forwarding.EndpointTable;
+import io.fastdp.controller.shares.ExceededShares;
+import io.fastdp.controller.shares.SharedResource;
 import io.fastdp.controller.state.BootId;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.Mesh;
@@ -33,6 +35,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,6 +56,7 @@ public final class DnsService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsService.class);
 
     private final DnsOptions options;
+    private final ExceededShares shares;
     private final NameTable table;
     private final GossipChannel channel;
     private final NameStateFile saved;
@@ -66,6 +70,9 @@ public final class DnsService implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-names"));
     private final long loadDeadline = System.nanoTime() + LOAD_TIMEOUT.toNanos();
+
+    /** Keeps the refusals of a flood from filling the queue in which clients are identified. */
+    private final AtomicBoolean isReporting = new AtomicBoolean();
 
     private volatile Optional<InetSocketAddress> address = Optional.empty();
     private volatile List<InetAddress> servers = List.of();
@@ -82,7 +89,13 @@ public final class DnsService implements AutoCloseable {
     private boolean savedPeersHaveNames;
 
     private DnsService(
-            DnsOptions options, PeerName self, Mesh mesh, String dbPrefix, ContainerAddressIndex containerAddresses) {
+            DnsOptions options,
+            PeerName self,
+            Mesh mesh,
+            String dbPrefix,
+            ContainerAddressIndex containerAddresses,
+            ExceededShares shares) {
+        this.shares = shares;
         this.options = options;
         table = new NameTable(
                 self,
@@ -98,7 +111,11 @@ public final class DnsService implements AutoCloseable {
         channel = mesh.channel(NameTable.CHANNEL, table);
         table.broadcastOn(channel::broadcast);
         clients = new QuerySourceClassifier(NetlinkKernel.host(), options);
-        listeners = new DnsListeners(loop, new PortConflicts(dbPrefix, BootId.read(), MonotonicTime::now), standby);
+        listeners = new DnsListeners(
+                loop,
+                new PortConflicts(dbPrefix, BootId.read(), MonotonicTime::now),
+                standby,
+                client -> report(client, SharedResource.DNS_CONNECTIONS));
         responder = new QueryDispatcher(
                 loop,
                 options,
@@ -106,7 +123,22 @@ public final class DnsService implements AutoCloseable {
                 new UpstreamForwarder(loop, options.fallbackTimeout(), this::upstream, MonotonicTime::now),
                 clients::identify,
                 () -> isLoading,
-                entry -> knownBefore.contains(entry));
+                entry -> knownBefore.contains(entry),
+                client -> report(client, SharedResource.DNS_QUERIES));
+    }
+
+    /** A Docker container asks from its address on Docker's bridge, but is known by that on the container network. */
+    private void report(InetAddress source, SharedResource resource) {
+        if (isReporting.compareAndSet(false, true)) {
+            var unused = clients.identify(source, true).whenComplete((client, failure) -> {
+                shares.record(
+                        client != null && client.isAttached()
+                                ? client.subnets().get(0).address()
+                                : source,
+                        resource);
+                isReporting.set(false);
+            });
+        }
     }
 
     /**
@@ -119,9 +151,10 @@ public final class DnsService implements AutoCloseable {
             Mesh mesh,
             String dbPrefix,
             Supplier<EndpointTable> endpoints,
-            IsolatedSubnets isolation) {
+            IsolatedSubnets isolation,
+            ExceededShares shares) {
         DnsService service =
-                new DnsService(options, self, mesh, dbPrefix, new ContainerAddressIndex(endpoints, isolation));
+                new DnsService(options, self, mesh, dbPrefix, new ContainerAddressIndex(endpoints, isolation), shares);
         service.reconcile();
         var unusedReconciliation = service.thread.scheduleWithFixedDelay(service::reconcile, 1, 1, TimeUnit.SECONDS);
         var unusedPurges =

@@ -2,6 +2,7 @@ package io.fastdp.dns;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.config.DnsOptions;
+import io.fastdp.controller.shares.FairPool;
 import io.fastdp.mesh.wire.Octets;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import java.net.InetAddress;
@@ -12,6 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -24,6 +26,10 @@ final class QueryDispatcher {
 
     private static final Duration LOAD_POLL_INTERVAL = Duration.ofMillis(100);
     private static final int MAX_WAITING = 1024;
+
+    /** Each forwarded query has a socket for each server that it tries. Queries beyond a client's share fail at once. */
+    private static final int MAX_FORWARDED = 512;
+
     private static final int MAX_MESSAGE_SIZE = 0xffff;
 
     private final ScheduledExecutorService loop;
@@ -33,7 +39,8 @@ final class QueryDispatcher {
     private final BiFunction<InetAddress, Boolean, CompletableFuture<QuerySource>> clients;
     private final BooleanSupplier isLoading;
     private final Predicate<String> wasKnown;
-    private int waiting;
+    private final FairPool waiting;
+    private final FairPool forwarded;
 
     /** Which clients are served, depending on the listen address. */
     private enum Access {
@@ -63,7 +70,7 @@ final class QueryDispatcher {
     }
 
     /** A query and its client. */
-    private record Request(Octets octets, DnsQuery query, boolean overTcp, QuerySource client) {
+    private record Request(Octets octets, DnsQuery query, boolean overTcp, InetAddress source, QuerySource client) {
         int size() {
             return overTcp ? MAX_MESSAGE_SIZE : query.udpSize();
         }
@@ -81,7 +88,8 @@ final class QueryDispatcher {
             UpstreamForwarder upstream,
             BiFunction<InetAddress, Boolean, CompletableFuture<QuerySource>> clients,
             BooleanSupplier isLoading,
-            Predicate<String> wasKnown) {
+            Predicate<String> wasKnown,
+            Consumer<InetAddress> onTooManyQueries) {
         this.loop = loop;
         this.access = Access.of(options);
         this.resolver = resolver;
@@ -89,6 +97,8 @@ final class QueryDispatcher {
         this.clients = clients;
         this.isLoading = isLoading;
         this.wasKnown = wasKnown;
+        this.waiting = new FairPool(MAX_WAITING, onTooManyQueries);
+        this.forwarded = new FairPool(MAX_FORWARDED, onTooManyQueries);
     }
 
     /** Completes with the response; empty if the message is not a query. */
@@ -101,11 +111,11 @@ final class QueryDispatcher {
             if (query.ednsVersion().orElse(0) > 0) {
                 return CompletableFuture.completedFuture(query.error(DnsResponseCode.BADVERS_OR_BADSIG));
             }
-            return whenLoaded(query, LOAD_WAIT_TIMEOUT)
+            return whenLoaded(source, query, LOAD_WAIT_TIMEOUT)
                     .thenCompose(isKnown -> isKnown
                             ? identify(source, query)
-                                    .thenCompose(
-                                            client -> answer(new Request(Octets.of(message), query, overTcp, client)))
+                                    .thenCompose(client ->
+                                            answer(new Request(Octets.of(message), query, overTcp, source, client)))
                             : CompletableFuture.completedFuture(query.error(DnsResponseCode.SERVFAIL)))
                     .exceptionally(overload -> query.error(DnsResponseCode.SERVFAIL));
         });
@@ -119,17 +129,16 @@ final class QueryDispatcher {
      * Waits while an unknown name may still arrive from a peer. Completes with false on timeout, or if too many queries
      * are waiting.
      */
-    private CompletableFuture<Boolean> whenLoaded(DnsQuery query, Duration left) {
+    private CompletableFuture<Boolean> whenLoaded(InetAddress source, DnsQuery query, Duration left) {
         if (!isLoading.getAsBoolean() || !resolver.isMissing(query, wasKnown)) {
             return CompletableFuture.completedFuture(true);
         }
-        if (left.isZero() || waiting >= MAX_WAITING) {
+        if (left.isZero() || !waiting.tryAcquire(source)) {
             return CompletableFuture.completedFuture(false);
         }
-        waiting++;
         return after(LOAD_POLL_INTERVAL).thenCompose(any -> {
-            waiting--;
-            return whenLoaded(query, left.minus(LOAD_POLL_INTERVAL));
+            waiting.release(source);
+            return whenLoaded(source, query, left.minus(LOAD_POLL_INTERVAL));
         });
     }
 
@@ -156,18 +165,25 @@ final class QueryDispatcher {
                     DnsQuery.withoutRecursion(own.orElseGet(() -> query.error(DnsResponseCode.REFUSED))));
         }
         if (own.isEmpty()) {
-            return upstream.forward(request.octets.toArray(), request.overTcp)
-                    .thenApply(reply -> reply.orElseGet(() -> query.error(DnsResponseCode.SERVFAIL)));
+            return forward(request).thenApply(reply -> reply.orElseGet(() -> query.error(DnsResponseCode.SERVFAIL)));
         }
         if (request.client.isAttached() || resolver.isInDomainOrShort(query) || !resolver.isRegistered(query)) {
             return CompletableFuture.completedFuture(own.get());
         }
         // A container that is named like a public host must not hide that host from clients outside the container
         // network.
-        CompletableFuture<byte[]> outside = upstream.forward(request.octets.toArray(), request.overTcp)
+        CompletableFuture<byte[]> outside = forward(request)
                 .thenApply(reply -> reply.filter(octets -> DnsQuery.code(octets).equals(DnsResponseCode.NOERROR))
                         .orElse(own.get()));
         return outside.applyToEither(
                 after(UpstreamForwarder.FAILOVER.multipliedBy(2)).thenApply(any -> own.get()), any -> any);
+    }
+
+    private CompletableFuture<Optional<byte[]>> forward(Request request) {
+        if (!forwarded.tryAcquire(request.source)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return upstream.forward(request.octets.toArray(), request.overTcp)
+                .whenComplete((reply, failure) -> forwarded.release(request.source));
     }
 }

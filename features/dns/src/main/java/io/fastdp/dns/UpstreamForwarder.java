@@ -52,9 +52,6 @@ final class UpstreamForwarder {
     private static final Set<DnsResponseCode> FAILURES =
             Set.of(DnsResponseCode.SERVFAIL, DnsResponseCode.REFUSED, DnsResponseCode.NOTIMP);
 
-    /** Each pending query has a socket per server that it tries. Queries beyond this limit fail at once. */
-    private static final int MAX_PENDING = 512;
-
     private static final int MAX_MESSAGE_SIZE = 0xffff;
     private static final Pattern SERVER = Pattern.compile("^[ \\t]*nameserver[ \\t]+([^\\s#;]+)", Pattern.MULTILINE);
 
@@ -62,7 +59,6 @@ final class UpstreamForwarder {
     private final Duration timeout;
     private final Supplier<List<InetSocketAddress>> servers;
     private final Supplier<Duration> clock;
-    private int waiting;
     private @Nullable InetSocketAddress preferred;
     private Duration probeDue = Duration.ZERO;
 
@@ -100,7 +96,7 @@ final class UpstreamForwarder {
     /** Completes with the first answer, or else with a server's error response; empty if no server responded. */
     CompletableFuture<Optional<byte[]>> forward(byte[] query, boolean overTcp) {
         List<InetSocketAddress> order = new ArrayList<>(servers.get());
-        if (order.isEmpty() || waiting >= MAX_PENDING) {
+        if (order.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         int first = Math.max(0, order.indexOf(preferred));
@@ -109,10 +105,9 @@ final class UpstreamForwarder {
             order.subList(0, first).forEach(server -> probe(server, query, overTcp));
         }
         order.add(0, order.remove(first));
-        waiting++;
         Exchange exchange = new Exchange(order, query, overTcp);
         exchange.askNext();
-        return exchange.result.whenComplete((got, failure) -> waiting--);
+        return exchange.result;
     }
 
     private void probe(InetSocketAddress server, byte[] query, boolean overTcp) {

@@ -71,7 +71,8 @@ class QueryDispatcherTest {
                         loop, options.fallbackTimeout(), () -> List.of(outside.address()), MonotonicTime::now),
                 (source, withSubnets) -> CompletableFuture.completedFuture(asker),
                 () -> isLoading,
-                Set.of("db.prod.", "10.32.0.1")::contains);
+                Set.of("db.prod.", "10.32.0.1")::contains,
+                client -> {});
         return loop.submit(() -> responder.respond(query, InetAddresses.forString("192.168.0.7"), false))
                 .get()
                 .orElseThrow();

@@ -80,12 +80,6 @@ final class ClaimReporter {
     }
 
     private static String name(LinkIndex port, Optional<Attachment> container, Optional<String> atRuntime) {
-        return container
-                .map(each -> each.pod()
-                                .map(pod -> "pod " + pod)
-                                .or(() -> atRuntime.or(each::identifier).map(id -> "container " + id))
-                                .orElse("a container")
-                        + " (port " + each.hostLink() + ")")
-                .orElse("the container behind interface " + port.value());
+        return container.map(each -> each.describe(atRuntime)).orElse("the container behind interface " + port.value());
     }
 }

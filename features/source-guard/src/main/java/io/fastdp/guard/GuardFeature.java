@@ -1,12 +1,9 @@
 package io.fastdp.guard;
 
-import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PortHooks;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.datapath.BridgeState;
-import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.DockerContainers;
-import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.Section;
 import io.fastdp.diagnostics.report.Sections;
@@ -102,17 +99,10 @@ public final class GuardFeature implements Feature<GuardFeature.Settings, GuardS
                         context.kernel(),
                         bridge,
                         context.problems(),
-                        this::dockerName);
+                        container -> DockerContainers.nameOf(context.containers(), container));
                 guard = Optional.of(context.parts().add(opened));
             }
             return guard.map(hooks::with).orElse(hooks);
-        }
-
-        private Optional<String> dockerName(Attachment container) {
-
-            return new DockerContainers(context.containers())
-                    .of(LocalInterface.of(container))
-                    .map(ContainerRuntime.Listed::name);
         }
 
         @Override

@@ -282,8 +282,8 @@ public final class Node {
                 .orElseThrow();
     }
 
-    /** Switches upcall dispatch from per-CPU to per-vport, as older Open vSwitch tools do when they open a datapath. */
-    public void dispatchUpcallsByVport() {
+    /** Resets the datapath's features, as Open vSwitch's tools do when they open it. */
+    public void resetDatapathFeatures() {
         withDatapath(client -> client.datapaths().setFeatures(datapath(client).index(), Set.of(), List.of()));
     }
 

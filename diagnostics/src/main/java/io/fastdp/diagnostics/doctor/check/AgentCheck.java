@@ -37,27 +37,40 @@ final class AgentCheck implements Check {
     private static final Set<ProblemCode> ABOUT_SERVICES =
             Set.of(ProblemCode.SERVICE_ADDRESS_IN_USE, ProblemCode.SERVICE_RANGE_COVERS_PODS);
 
-    private static final Map<ProblemCode, String> WARNING_ADVICE = Map.of(
-            ProblemCode.PACKET_LOSS,
-            "measure the loss with `fastdp verify`; look for a bad cable or an overloaded link, for example with `ethtool -S`",
-            ProblemCode.BRIDGED_PACKETS_DROPPED,
-            "unless that is intended, accept the bridge's packets there; see docs/reference/node.md#rules-of-a-secondary-network",
-            ProblemCode.ADDRESS_CLAIM_REFUSED,
-            "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard",
-            ProblemCode.ROUTED_SOURCE_REFUSED,
-            "if that source may connect, add it to --admit-routed (ADMIT_ROUTED); see docs/guides/addresses.md#let-an-outside-host-route-to-containers",
-            ProblemCode.FIXED_RANGE_MISMATCH,
-            "give all nodes the same --fixed-range (FIXED_RANGE); until then, a fixed address can be given out twice",
-            ProblemCode.GUEST_MTU,
-            "large packets of that guest are lost; lower its MTU as docs/guides/virtual-machines.md#the-mtu shows",
-            ProblemCode.TABLE_FULL,
-            "look for a node with far more addresses than containers, or split the cluster; see docs/operate/scale.md#limits",
-            ProblemCode.PODS_REFUSED,
-            "such a pod cannot start; `kubectl describe pod` shows the reason in its events",
-            ProblemCode.FIXED_ADDRESS_MISSED,
-            "restart the pod: move its manifest out of the kubelet's directory, and back once the pod has stopped",
-            ProblemCode.SOURCE_GUARD_UNAVAILABLE,
-            "use a kernel with nftables for bridges (CONFIG_NF_TABLES_BRIDGE), or accept the risk with --source-guard=false");
+    private static final Map<ProblemCode, String> WARNING_ADVICE = Map.ofEntries(
+            Map.entry(
+                    ProblemCode.PACKET_LOSS,
+                    "measure the loss with `fastdp verify`; look for a bad cable or an overloaded link, for example with `ethtool -S`"),
+            Map.entry(
+                    ProblemCode.BRIDGED_PACKETS_DROPPED,
+                    "unless that is intended, accept the bridge's packets there; see docs/reference/node.md#rules-of-a-secondary-network"),
+            Map.entry(
+                    ProblemCode.ADDRESS_CLAIM_REFUSED,
+                    "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard"),
+            Map.entry(
+                    ProblemCode.ROUTED_SOURCE_REFUSED,
+                    "if that source may connect, add it to --admit-routed (ADMIT_ROUTED); see docs/guides/addresses.md#let-an-outside-host-route-to-containers"),
+            Map.entry(
+                    ProblemCode.FIXED_RANGE_MISMATCH,
+                    "give all nodes the same --fixed-range (FIXED_RANGE); until then, a fixed address can be given out twice"),
+            Map.entry(
+                    ProblemCode.GUEST_MTU,
+                    "large packets of that guest are lost; lower its MTU as docs/guides/virtual-machines.md#the-mtu shows"),
+            Map.entry(
+                    ProblemCode.TABLE_FULL,
+                    "look for a node with far more addresses than containers, or split the cluster; see docs/operate/scale.md#limits"),
+            Map.entry(
+                    ProblemCode.PODS_REFUSED,
+                    "such a pod cannot start; `kubectl describe pod` shows the reason in its events"),
+            Map.entry(
+                    ProblemCode.FIXED_ADDRESS_MISSED,
+                    "restart the pod: move its manifest out of the kubelet's directory, and back once the pod has stopped"),
+            Map.entry(
+                    ProblemCode.SOURCE_GUARD_UNAVAILABLE,
+                    "use a kernel with nftables for bridges (CONFIG_NF_TABLES_BRIDGE), or accept the risk with --source-guard=false"),
+            Map.entry(
+                    ProblemCode.SHARE_EXCEEDED,
+                    "correct or remove that container or program; see docs/operate/scale.md#the-share-of-one-container"));
 
     private static final String RESTART_ADVICE =
             "log a thread dump with `kill -QUIT`, then restart the agent; VXLAN traffic is not interrupted";

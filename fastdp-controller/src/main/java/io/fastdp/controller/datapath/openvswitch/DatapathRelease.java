@@ -1,7 +1,6 @@
 package io.fastdp.controller.datapath.openvswitch;
 
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.odp.DatapathFeature;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.Flow;
 import io.fastdp.odp.FlowFailure;
@@ -9,7 +8,6 @@ import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.Ufid;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -17,14 +15,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * On shutdown, leaves the openvswitch datapath in a state that both Weave Net's router and the next agent can take
- * over. Weave Net's router has three limitations:
+ * over. Weave Net's router has two limitations:
  *
  * <ul>
  *   <li>It exits on flows that match an EtherType: with {@code flow key type 6 has non-zero mask without a value} if
  *       the flow is for frames that have none, such as heartbeats, and with {@code invalid argument} when it deletes
  *       one for a specific type. So these flows are deleted.
  *   <li>It cannot delete flows that have a unique flow id (UFID). So all other flows stay, but without their UFID.
- *   <li>It receives no misses while upcalls are dispatched per CPU. So dispatch is switched to per vport.
  * </ul>
  *
  * <p>The kernel continues to forward by the remaining flows. Only heartbeats and frames between vendor-assigned MAC
@@ -38,8 +35,8 @@ public record DatapathRelease(OdpClient odp, DatapathIndex datapath) implements 
 
     @Override
     public void close() throws NetlinkException {
-        odp.datapaths()
-                .setFeatures(datapath, EnumSet.of(DatapathFeature.UNALIGNED, DatapathFeature.VPORT_PIDS), List.of());
+        // Another program may just have turned on dispatch by CPU, under which that router would receive no misses.
+        odp.datapaths().setFeatures(datapath, UpcallRegistration.FEATURES, List.of());
         List<Ufid> unreadable = new ArrayList<>();
         List<Flow> others = new ArrayList<>();
         for (Flow flow : odp.flows().dump(datapath)) {

@@ -65,6 +65,7 @@ public final class OpenvswitchDataPath implements DataPath {
     private final UpcallRegistration claim;
     private final OdpClient odp;
     private final UpcallReader upcalls;
+    private final UpcallReader heartbeats;
     private final UpcallReconciler dispatch;
     private final FlowReconciler flows;
     private final VportAdder vports;
@@ -95,7 +96,8 @@ public final class OpenvswitchDataPath implements DataPath {
         DatapathIndex index = datapath.index();
         this.odp = parts.add(OdpClient.open(kernel));
         parts.add(new DatapathRelease(odp, index));
-        this.upcalls = parts.add(new UpcallReader(claim.socket(), index, events));
+        this.upcalls = parts.add(new UpcallReader("fastdp-upcall", claim.misses(), index, events));
+        this.heartbeats = parts.add(new UpcallReader("fastdp-heartbeat", claim.heartbeats(), index, events));
         this.dispatch = parts.add(new UpcallReconciler(odp, OdpEvents.open(kernel), index, claim, events));
         this.flows = new FlowReconciler(odp, index, counters);
         this.vports = new VportAdder(kernel, index, claim);
@@ -113,7 +115,7 @@ public final class OpenvswitchDataPath implements DataPath {
                 datapath.sleeveVport(),
                 ImmutableMap.copyOf(datapath.vxlanVports()),
                 vxlanPort,
-                claim.socket().portId());
+                claim.heartbeats().portId());
     }
 
     private boolean containersAreVports() {
@@ -173,6 +175,7 @@ public final class OpenvswitchDataPath implements DataPath {
     @Override
     public void start() throws NetlinkException {
         upcalls.start();
+        heartbeats.start();
         dispatch.start();
     }
 
@@ -247,6 +250,9 @@ public final class OpenvswitchDataPath implements DataPath {
 
     @Override
     public UpcallCounts upcalls() {
-        return new UpcallCounts(upcalls.received(), upcalls.misses(), upcalls.malformed());
+        return new UpcallCounts(
+                upcalls.received() + heartbeats.received(),
+                upcalls.misses(),
+                upcalls.malformed() + heartbeats.malformed());
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reads the openvswitch datapath's upcalls (frames that the kernel passes to user space) and posts them as events to
- * the agent's main loop. Runs on its own thread, {@code fastdp-upcall}, until the socket is closed.
+ * the agent's main loop. Runs on its own thread until the socket is closed.
  */
 final class UpcallReader implements AutoCloseable {
     private static final Duration IDLE = Duration.ofHours(1);
@@ -35,10 +35,11 @@ final class UpcallReader implements AutoCloseable {
     private final AtomicLong received = new AtomicLong();
     private final AtomicLong misses = new AtomicLong();
     private final RateLimiter limiter = RateLimiter.create(MAX_RATE);
-    private final Thread thread = Threads.of("fastdp-upcall", this::run);
+    private final Thread thread;
 
     /** A reader that has not started; it owns the socket. */
-    UpcallReader(UpcallSocket socket, DatapathIndex datapath, EventSink events) {
+    UpcallReader(String threadName, UpcallSocket socket, DatapathIndex datapath, EventSink events) {
+        this.thread = Threads.of(threadName, this::run);
         this.socket = socket;
         this.datapath = datapath;
         this.events = events;

@@ -8,12 +8,10 @@ import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.Datapath;
-import io.fastdp.odp.DatapathFeature;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.OdpEvent;
 import io.fastdp.odp.OdpEvents;
-import io.fastdp.odp.UpcallDispatch;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +72,7 @@ final class UpcallReconciler implements AutoCloseable {
 
     private void restoreIfChanged() throws NetlinkException {
         var found = odp.datapaths().get(datapath);
-        if (found.isEmpty() || isOurs(found.get())) {
+        if (found.isEmpty() || found.get().features().equals(UpcallRegistration.FEATURES)) {
             return;
         }
         Datapath changed = found.get();
@@ -83,23 +81,11 @@ final class UpcallReconciler implements AutoCloseable {
         if (lastWarning == Long.MIN_VALUE || now - lastWarning > WARNING_INTERVAL.toNanos()) {
             lastWarning = now;
             LOG.warn(
-                    "Another program changed the upcalls of datapath {} (features {}, {} receivers), as ovs-dpctl does by"
+                    "Another program changed the upcalls of datapath {} (features {}), as ovs-dpctl does by"
                             + " opening it; the agent has restored them",
                     changed.name(),
-                    changed.features(),
-                    changed.perCpuPortIds().size());
+                    changed.features());
         }
-    }
-
-    private boolean isOurs(Datapath found) {
-        return switch (upcalls.dispatch()) {
-            case PER_CPU ->
-                found.features().contains(DatapathFeature.DISPATCH_UPCALL_PER_CPU)
-                        && !found.perCpuPortIds().isEmpty()
-                        && upcalls.datapathIds().containsAll(found.perCpuPortIds());
-            case PER_VPORT -> !found.features().contains(DatapathFeature.DISPATCH_UPCALL_PER_CPU);
-            case SINGLE -> found.features().isEmpty();
-        };
     }
 
     private void onNotice(OdpEvent event) {
@@ -120,10 +106,9 @@ final class UpcallReconciler implements AutoCloseable {
         }
     }
 
-    /** Unless upcalls are dispatched per CPU, a new vport needs its receiver set. */
+    /** A new vport needs its receiver set. */
     private void onVportChanged(OdpEvent.VportChanged event) {
         boolean foreign = event.vport().datapath().equals(datapath)
-                && upcalls.dispatch() != UpcallDispatch.PER_CPU
                 && !event.vport().upcallPortIds().equals(upcalls.receivers());
         if (foreign) {
             try {

@@ -19,7 +19,6 @@ import io.fastdp.odp.testing.FakeOvsKernel;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -84,7 +83,7 @@ class UpcallsTest {
         assertThat(kernel.miss(datapath, 0, from(early), ByteBuffer.wrap(FRAME)))
                 .isTrue();
 
-        UpcallReader reader = new UpcallReader(claim.socket(), datapath, events::add);
+        UpcallReader reader = new UpcallReader("upcalls", claim.misses(), datapath, events::add);
         open.add(reader);
         reader.start();
 
@@ -92,8 +91,7 @@ class UpcallsTest {
     }
 
     @Test
-    void onAnOldKernelTheFirstVportIsReadFromItsBeginning() throws Exception {
-        kernel.supportFeatures(3);
+    void theFirstVportIsReadFromItsBeginning() throws Exception {
         UpcallRegistration claim = claim();
         VportNumber early = client().vports()
                 .create(datapath, new VportSpec.Netdev("other"), claim.receivers())
@@ -132,17 +130,17 @@ class UpcallsTest {
         OdpEvents watch = OdpEvents.open(kernel);
         open.add(watch);
 
-        client().datapaths().setFeatures(datapath, Set.of(DatapathFeature.UNALIGNED), List.of());
+        client().datapaths().dispatchUpcalls(datapath, List.of(7));
 
-        awaitOurs(watch, claim.socket().portId());
+        awaitOurs(watch);
     }
 
     /** Reads the kernel's notices until the datapath dispatches to us again. */
-    private void awaitOurs(OdpEvents watch, int portId) throws NetlinkException {
+    private void awaitOurs(OdpEvents watch) throws NetlinkException {
         for (int i = 0; i < 100; i++) {
             watch.receive(Duration.ofSeconds(30));
             Datapath now = client().datapaths().get(datapath).orElseThrow();
-            if (now.perCpuPortIds().equals(Collections.nCopies(CPUS, portId))) {
+            if (now.features().equals(UpcallRegistration.FEATURES)) {
                 return;
             }
         }
@@ -150,17 +148,7 @@ class UpcallsTest {
     }
 
     @Test
-    void anOldKernelDispatchesByVport() throws Exception {
-        kernel.supportFeatures(3);
-        reading();
-
-        assertThat(kernel.miss(datapath, 3, KEY, ByteBuffer.wrap(FRAME))).isTrue();
-        assertThat(events.poll(30, TimeUnit.SECONDS)).isNotNull();
-    }
-
-    @Test
-    void aVportThatAnotherProgramAddsIsReadOnAnOldKernel() throws Exception {
-        kernel.supportFeatures(3);
+    void aVportThatAnotherProgramAddsIsRead() throws Exception {
         UpcallRegistration claim = claim();
         keeping(claim);
         OdpEvents watch = OdpEvents.open(kernel);
@@ -176,7 +164,7 @@ class UpcallsTest {
                     .get(datapath, number)
                     .orElseThrow()
                     .upcallPortIds()
-                    .equals(List.of(claim.socket().portId()))) {
+                    .equals(List.of(claim.misses().portId()))) {
                 return;
             }
             watch.receive(Duration.ofMillis(100));
@@ -194,18 +182,9 @@ class UpcallsTest {
         assertThat(noticed.poll(30, TimeUnit.SECONDS)).isEqualTo(new AgentEvent.VportLost(new VportNumber(1)));
     }
 
-    @Test
-    void possibleCpusAreTheHighestNumberPlusOne() {
-        assertThat(PossibleCpus.parse("0\n")).isEqualTo(1);
-        assertThat(PossibleCpus.parse("0-7")).isEqualTo(8);
-        assertThat(PossibleCpus.parse("0-3,8-11")).isEqualTo(12);
-        assertThat(PossibleCpus.parse("0,5")).isEqualTo(6);
-        assertThat(PossibleCpus.count()).isPositive();
-    }
-
     private UpcallReader reading() throws NetlinkException {
         UpcallRegistration claim = claim();
-        UpcallReader reader = new UpcallReader(claim.socket(), datapath, events::add);
+        UpcallReader reader = new UpcallReader("upcalls", claim.misses(), datapath, events::add);
         open.add(reader);
         keeping(claim);
         reader.start();
@@ -213,7 +192,7 @@ class UpcallsTest {
     }
 
     private UpcallRegistration claim() throws NetlinkException {
-        UpcallRegistration claim = new UpcallRegistration(kernel, CPUS);
+        UpcallRegistration claim = new UpcallRegistration(kernel);
         open.add(claim);
         claim.claim(client(), datapath);
         return claim;

@@ -22,7 +22,7 @@ class UpcallDispatchModeIT {
         Cluster cluster = pair.cluster();
         long before = warnings(cluster);
 
-        cluster.node(1).dispatchUpcallsByVport();
+        cluster.node(1).resetDatapathFeatures();
 
         Await.until("warning", LIMIT, cluster::logs, () -> warnings(cluster) > before);
         assertMissesAreRead(pair);

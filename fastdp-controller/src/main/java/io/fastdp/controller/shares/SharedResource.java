@@ -1,0 +1,20 @@
+package io.fastdp.controller.shares;
+
+/** A resource of which each container has a share. */
+public enum SharedResource {
+    HTTP_CONNECTIONS("holds too many connections to the agent's HTTP port, so its oldest ones are closed"),
+    DNS_QUERIES("has too many unanswered DNS queries, so its further ones fail"),
+    DNS_CONNECTIONS("holds too many connections to the name server, so its further ones are refused"),
+    MAC_ADDRESSES("sends from too many MAC addresses, so other nodes do not learn its further ones");
+
+    private final String excess;
+
+    SharedResource(String excess) {
+        this.excess = excess;
+    }
+
+    /** The rest of a sentence that begins with the container's name. */
+    String excess() {
+        return excess;
+    }
+}
