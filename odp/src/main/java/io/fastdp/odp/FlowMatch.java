@@ -228,6 +228,14 @@ public record FlowMatch(List<Field> fields) {
         return new FlowMatch(changed);
     }
 
+    /** The same match with this exact key, which replaces any key of its kind. */
+    public FlowMatch withExact(FlowKey key) {
+        List<Field> changed = new ArrayList<>(fields);
+        changed.removeIf(field -> field.key().attribute() == key.attribute());
+        changed.add(new Field(key, key.exactMask()));
+        return new FlowMatch(changed);
+    }
+
     void writeKey(AttributeWriter writer) {
         for (Field field : fields) {
             if (!FlowKey.EtherType.ABSENT.equals(field.key())) {

@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import io.fastdp.base.concurrent.LatestValue;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.forwarding.ActionChunks;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
@@ -232,7 +233,7 @@ public final class KernelProgrammer implements AutoCloseable {
 
     /** Sends a frame through the data path, however many are waiting. */
     public synchronized void send(byte[] frame, List<Action> actions) {
-        queue(PacketOut.of(ByteBuffer.wrap(frame), actions));
+        ActionChunks.of(actions).forEach(chunk -> queue(PacketOut.of(ByteBuffer.wrap(frame), chunk)));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.fastdp.controller.forwarding.plan;
 
 import com.google.common.collect.ImmutableMap;
+import io.fastdp.controller.forwarding.ActionChunks;
 import io.fastdp.controller.forwarding.PersistentMap;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
@@ -166,7 +167,8 @@ public final class FlowPlan {
         private final Map<FlowMatch, Planned> flows = new LinkedHashMap<>();
 
         void add(FlowMatch match, List<Action> actions, Purpose purpose) {
-            flows.putIfAbsent(match, new Planned(actions, purpose));
+            ActionChunks.forEachFlow(
+                    match, actions, (link, part) -> flows.putIfAbsent(link, new Planned(part, purpose)));
         }
 
         ImmutableMap<FlowMatch, Planned> build() {

@@ -4,6 +4,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ListMultimap;
 import io.fastdp.controller.forwarding.ActionBuilder;
+import io.fastdp.controller.forwarding.ActionChunks;
 import io.fastdp.controller.forwarding.ContainerPorts;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.ReactiveFlowPolicy;
@@ -67,6 +68,8 @@ import java.util.Set;
  *
  * <p>For a neighbour that is reached over sleeve, "encapsulate" means "to {@code sl}". In rows 4, 5 and 7 frames get
  * {@link TunnelTags} first, as the sleeve thread cannot tell another peer's frames from those of local containers.
+ *
+ * <p>With hundreds of next hops, rows 2 and 4 are chains of flows: see {@link ActionChunks}.
  *
  * <p>If too many frames go to unknown addresses, those addresses get a drop flow with the match of row 1: see {@link
  * UnknownUnicastLimiter}.
