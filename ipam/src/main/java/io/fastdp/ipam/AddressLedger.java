@@ -58,6 +58,7 @@ final class AddressLedger {
     private boolean spaceChanged;
     private boolean structureChanged;
     private boolean outdated;
+    private boolean comparing;
     private int outdatedChanges;
     /** Whether the next save must delete all saved holdings first. */
     private boolean forgotten;
@@ -205,6 +206,9 @@ final class AddressLedger {
      * single addresses are given. So it is with excluded addresses, which the peer may be using already.
      */
     Optional<Span> donation(Span within) {
+        if (comparing) {
+            return Optional.empty();
+        }
         if (within.size() == 1) {
             return space.donation(within);
         }
@@ -215,7 +219,22 @@ final class AddressLedger {
 
     /** Whether a new container could have this address of ours. */
     boolean isAvailable(long address) {
-        return splitBrainPeers.isEmpty() && space.isFree(address);
+        return !isPaused() && space.isFree(address);
+    }
+
+    /** Whether other peers may be using any of our free addresses, so that none may be assigned yet. */
+    boolean isPaused() {
+        return comparing || !splitBrainPeers.isEmpty();
+    }
+
+    /** See {@link AllocatorEvent.ComparingRing}. */
+    boolean isComparing() {
+        return comparing;
+    }
+
+    void setComparing(boolean now) {
+        comparing = now;
+        spaceChanged = true;
     }
 
     /** How many of our unused addresses are temporarily withheld from allocation. */

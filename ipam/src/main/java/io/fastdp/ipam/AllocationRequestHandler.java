@@ -102,7 +102,7 @@ final class AllocationRequestHandler {
             election.need();
             return false;
         }
-        if (!ledger.splitBrainPeers().isEmpty()) {
+        if (ledger.isPaused()) {
             return false;
         }
         int prefixLength = subnet.cidr().prefixLength();

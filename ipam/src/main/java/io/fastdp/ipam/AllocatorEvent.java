@@ -111,6 +111,12 @@ public sealed interface AllocatorEvent {
      */
     record Start(Optional<AllocatorSnapshot> saved, boolean outdated) implements AllocatorEvent {}
 
+    /**
+     * The saved ring is being compared with those of other peers, or no longer. Meanwhile, no free address is assigned or
+     * given away.
+     */
+    record ComparingRing(boolean inProgress) implements AllocatorEvent {}
+
     /** The timer tick, every five seconds. */
     record Tick() implements AllocatorEvent {}
 

@@ -148,7 +148,8 @@ final class SpaceExchange {
         outbox.debug(() -> "Peer " + peer + " asked me for space");
         boolean single = range.size() == 1;
         Optional<Span> donation = ledger.donation(range);
-        boolean held = ledger.unconfirmedRanges().touchesStale(range)
+        boolean held = ledger.isComparing()
+                || ledger.unconfirmedRanges().touchesStale(range)
                 || !(single || ledger.splitBrainPeers().isEmpty());
         if (donation.isPresent()) {
             give(donation.get(), peer);
@@ -215,7 +216,7 @@ final class SpaceExchange {
 
     /** Gives requested addresses that have become free to the peers that use them, ahead of other requests. */
     void grantWanted(Instant now) {
-        if (wanted.isEmpty()) {
+        if (wanted.isEmpty() || ledger.isComparing()) {
             return;
         }
         wanted.prune((address, peer) -> ledger.ring().isOwner(peer, address), now);

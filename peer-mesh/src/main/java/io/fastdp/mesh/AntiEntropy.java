@@ -204,6 +204,7 @@ final class AntiEntropy {
                 }
             }
             case OFFER -> {
+                gossiper.onOffer(from.remote().name(), message.numbers());
                 Map<PeerName, Long> ours = gossiper.digests();
                 Map<PeerName, Long> differing = new LinkedHashMap<>(message.numbers());
                 differing

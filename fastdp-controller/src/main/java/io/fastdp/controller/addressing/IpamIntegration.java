@@ -52,21 +52,19 @@ public final class IpamIntegration {
     private static final Duration FORMER_RANGE_INTERVAL = Duration.ofSeconds(10);
 
     private final LaunchConfig config;
+    private final PeerName self;
     private final AllocatorService host;
     private final AllocatorEvent.Start first;
     private final WeaveNetPeerDetector weaveDetector;
     private Set<PeerName> reachable = Set.of();
     private Set<PeerName> weavePeers = Set.of();
 
-    private IpamIntegration(
-            LaunchConfig config,
-            AllocatorService host,
-            AllocatorEvent.Start first,
-            WeaveNetPeerDetector weaveDetector) {
+    private IpamIntegration(LaunchConfig config, PeerName self, AllocatorService host, AllocatorEvent.Start first) {
         this.config = config;
+        this.self = self;
         this.host = host;
         this.first = first;
-        this.weaveDetector = weaveDetector;
+        this.weaveDetector = new WeaveNetPeerDetector(self);
     }
 
     /**
@@ -89,7 +87,7 @@ public final class IpamIntegration {
         var first = new AllocatorEvent.Start(loaded.content().snapshot(), loaded.ringMayBeStale());
         host.start(first);
         options.fixedRange().ifPresent(range -> host.post(new AllocatorEvent.FixedRangeChanged(range, Map.of())));
-        var created = new IpamIntegration(config, host, first, new WeaveNetPeerDetector(self.name()));
+        var created = new IpamIntegration(config, self.name(), host, first);
         mesh.addListener(created::onMesh);
         return created;
     }
@@ -117,6 +115,7 @@ public final class IpamIntegration {
                         onBridge,
                         containers.stream().map(this::withoutFixedAddresses).toList())
                 .forEach(host::post);
+        host.compareRing(self, targets > 0);
     }
 
     /** A pod's fixed address stays out of the ring, so that it can move while this node is unreachable. */

@@ -47,6 +47,7 @@ final class AllocationGossip implements ComparedGossiper {
     private final Consumer<Job> inbox;
     private final ClockSkewDetector clocks;
     private final AtomicReference<@Nullable Published> published = new AtomicReference<>();
+    private final AtomicReference<@Nullable RingComparison> comparison = new AtomicReference<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final GossipData whole = new NewestState(Set.of(SHARED));
 
@@ -64,6 +65,30 @@ final class AllocationGossip implements ComparedGossiper {
     /** Sends this state from here on. */
     void publish(AllocationState state) {
         published.set(new Published(state));
+    }
+
+    /**
+     * Holds the allocator's free addresses back until its ring has been compared with those of other peers.
+     *
+     * @param others how many other peers are expected
+     */
+    RingComparison beginComparison(int others) {
+        inbox.accept(Job.ours(new AllocatorEvent.ComparingRing(true)));
+        RingComparison begun = new RingComparison(others, () -> {
+            comparison.set(null);
+            inbox.accept(Job.ours(new AllocatorEvent.ComparingRing(false)));
+        });
+        comparison.set(begun);
+        return begun;
+    }
+
+    @Override
+    public void onOffer(PeerName neighbour, Map<PeerName, Long> offered) {
+        RingComparison running = comparison.get();
+        Long digest = offered.get(SHARED);
+        if (running != null && digest != null) {
+            running.offered(neighbour, digest, digests().getOrDefault(SHARED, 0L));
+        }
     }
 
     /** What to send: the state that is published at the moment of sending. */
@@ -95,16 +120,26 @@ final class AllocationGossip implements ComparedGossiper {
     private void receive(Optional<PeerName> source, byte[] payload, Delivery delivery) throws ProtocolException {
         AllocationState state = AllocationCodec.decodeState(payload);
         clocks.observe(source, state.now());
-        deliver(new Job(new AllocatorEvent.StateReceived(source, state), delivery, source.isPresent()));
+        boolean isQueued =
+                deliver(new Job(new AllocatorEvent.StateReceived(source, state), delivery, source.isPresent()));
+        RingComparison running = comparison.get();
+        if (isQueued && running != null) {
+            state.ring()
+                    .filter(ring -> !ring.isEmpty())
+                    .ifPresent(ring ->
+                            running.received(ring.self(), StateDigests.of(state).getOrDefault(SHARED, 0L)));
+        }
     }
 
-    private void deliver(Job job) {
+    /** Returns false if the job was dropped. */
+    private boolean deliver(Job job) {
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
             LOG.debug("dropped a message on channel {}: {} are waiting", CHANNEL, MAX_WAITING);
-            return;
+            return false;
         }
         inbox.accept(job);
+        return true;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.service.BatchProcessor.Job;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.Gossiper;
+import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -42,6 +43,9 @@ public final class AllocatorService implements AddressControl, AutoCloseable {
 
     /** The maximum number of jobs in one batch, which bounds how long the first of them waits. */
     private static final int MAX_BATCH_SIZE = 256;
+
+    /** An absent peer delays the first address after a start by this long. */
+    private static final Duration COMPARISON_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STATUS_DELAY = Duration.ofMillis(20);
@@ -103,6 +107,26 @@ public final class AllocatorService implements AddressControl, AutoCloseable {
     /** Queues an event for the allocator. Requests use {@link #ask}, which returns their reply. */
     public void post(AllocatorEvent event) {
         queue.add(Job.ours(event));
+    }
+
+    /**
+     * Assigns no further address until the saved ring has been compared with those of other peers, or {@link
+     * #COMPARISON_TIMEOUT} has passed. Call this once, just before the mesh starts.
+     *
+     * @param hasTargets whether the operator has named peers, which may have joined after the ring was saved
+     */
+    public void compareRing(PeerName self, boolean hasTargets) {
+        List<AllocatorStatus.Entry> ring = status.entries();
+        int owners = (int) ring.stream()
+                .map(AllocatorStatus.Entry::peer)
+                .filter(peer -> !peer.equals(self) && !peer.isUnknown())
+                .distinct()
+                .count();
+        if (!ring.isEmpty() && (owners > 0 || hasTargets)) {
+            RingComparison comparison = gossip.beginComparison(Math.max(owners, 1));
+            CompletableFuture.delayedExecutor(COMPARISON_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(comparison::end);
+        }
     }
 
     /** Saves the addresses to connect to after a restart, within seconds. */

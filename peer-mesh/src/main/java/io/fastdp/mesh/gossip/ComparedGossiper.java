@@ -37,6 +37,9 @@ public interface ComparedGossiper extends Gossiper {
         return differing.keySet();
     }
 
+    /** Tells of the digests that a neighbour has offered, as it does on each new connection; by default ignored. */
+    default void onOffer(PeerName neighbour, Map<PeerName, Long> digests) {}
+
     /** What a neighbour is sent with the periodic checksum, since no digest shows it; by default nothing. */
     default Optional<GossipData> reminder() {
         return Optional.empty();
