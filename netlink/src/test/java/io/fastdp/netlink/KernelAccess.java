@@ -1,8 +1,8 @@
 package io.fastdp.netlink;
 
-import java.net.InetAddress;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;

@@ -48,6 +48,13 @@ public final class ProtocolCounters {
         return all;
     }
 
+    /** Returns how often a CPU has used up its budget for received packets, in any namespace. */
+    public static long squeezes() throws IOException {
+        return rows("softnet_stat").stream()
+                .mapToLong(row -> Long.parseLong(row.get(2), 16))
+                .sum();
+    }
+
     /** Returns the growth of the counters that both readings have, and that have grown. */
     public static <K> Map<K, Long> increases(Map<K, Long> before, Map<K, Long> after) {
         Map<K, Long> grown = new HashMap<>();

@@ -1,9 +1,11 @@
 package io.fastdp.diagnostics.loss;
 
 import io.fastdp.diagnostics.host.DeviceCounters;
+import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.ReceiveDrops;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.TrafficShaping;
 import java.io.IOException;
@@ -14,10 +16,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * One reading of what the devices of a network namespace and their queues have dropped. Immutable. The devices' count of
- * dropped incoming frames is not used, because it includes those of every protocol that the host does not speak.
+ * One reading of what the devices of a network namespace and their queues have dropped. Immutable.
+ *
+ * @param squeezes how often a CPU has had to leave received packets waiting
  */
-record DeviceDrops(Map<String, Link> links, Map<Key, Long> values) {
+record DeviceDrops(Map<String, Link> links, Map<Key, Long> values, long squeezes) {
+    /** The fewest dropped frames on a card that cannot be stray ones, such as those of LLDP and spanning tree. */
+    static final int MIN_BURST = 100;
+
     /** {@link LossCause#MTU_MISMATCH} stands for all frames that the device could not send. */
     record Key(LossCause cause, String device, String detail) {}
 
@@ -27,7 +33,10 @@ record DeviceDrops(Map<String, Link> links, Map<Key, Long> values) {
         Map<Key, Long> values = new HashMap<>();
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             Map<LinkIndex, String> names = new HashMap<>();
-            for (Link link : route.links().list()) {
+            for (ReceiveDrops each : route.links().receiveDrops()) {
+                Link link = each.link();
+                values.put(new Key(LossCause.RECEIVE_RING_FULL, link.name(), link.name()), each.missed());
+                values.put(new Key(LossCause.RECEIVE_QUEUE_FULL, link.name(), link.name()), each.dropped());
                 links.put(link.name(), link);
                 names.put(link.index(), link.name());
             }
@@ -52,7 +61,7 @@ record DeviceDrops(Map<String, Link> links, Map<Key, Long> values) {
             }
         }
         values.values().removeIf(packets -> packets == 0);
-        return new DeviceDrops(links, values);
+        return new DeviceDrops(links, values, ProtocolCounters.squeezes());
     }
 
     /** Returns what the wanted devices have dropped since an earlier reading. */
@@ -60,9 +69,23 @@ record DeviceDrops(Map<String, Link> links, Map<Key, Long> values) {
         return values.keySet().stream()
                 .filter(key -> key.cause() != LossCause.MTU_MISMATCH
                         && link(key.device()).filter(wanted).isPresent())
+                .filter(key -> key.cause() != LossCause.RECEIVE_QUEUE_FULL || hasOverflowed(before, key))
                 .map(key -> new Loss(key.cause(), place, key.detail(), List.of(), growth(before, key), nodeWide))
                 .filter(loss -> loss.packets() > 0)
                 .toList();
+    }
+
+    /**
+     * Whether the frames that a device has dropped on arrival were lost in the queue behind it (its GRO cells). A VXLAN
+     * device has such a queue. So has the ESP offload, which counts its losses on the card. The same counter includes the
+     * frames of every protocol that the host does not speak, so a card needs further evidence.
+     */
+    private boolean hasOverflowed(DeviceDrops before, Key key) {
+        Link link = link(key.device()).orElseThrow();
+        if (link.isOfKind("vxlan")) {
+            return link.master().isPresent();
+        }
+        return link.details().kind().isEmpty() && squeezes > before.squeezes && growth(before, key) >= MIN_BURST;
     }
 
     /** Returns how many frames a device could not send. A veth cannot send what exceeds the MTU of its other end. */

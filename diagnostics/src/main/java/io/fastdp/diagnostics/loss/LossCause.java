@@ -63,6 +63,12 @@ public enum LossCause {
     DEVICE_ERRORS(
             "the device DETAIL of PLACE receives damaged frames",
             "check its cable and switch port; 'ethtool -S DETAIL' has the details"),
+    RECEIVE_RING_FULL(
+            "PLACE does not empty the receive ring of its device DETAIL fast enough",
+            "enlarge the ring with 'ethtool -G DETAIL rx SIZE', and check whether one CPU is saturated: one CPU decrypts all of a peer's packets"),
+    RECEIVE_QUEUE_FULL(
+            "a CPU of PLACE cannot keep up with the packets that it unwraps from DETAIL",
+            "raise net.core.netdev_max_backlog, and check whether one CPU is saturated"),
     CONNTRACK_FULL(
             "the conntrack table of PLACE is full, so new connections are dropped",
             "raise net.netfilter.nf_conntrack_max"),

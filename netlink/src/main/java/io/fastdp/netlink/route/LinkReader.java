@@ -43,9 +43,13 @@ final class LinkReader {
         return new LinkReader(fixed.u8(0) == AF_BRIDGE).read(fixed);
     }
 
+    static AttributeReader attributes(ByteBuffer payload) {
+        return new FixedHeader(payload, IFINFOMSG, "ifinfomsg").attributes();
+    }
+
     /** The attributes that are specific to a kind of link; empty if the link is of another kind, or has none. */
     static Optional<AttributeReader> kindData(ByteBuffer payload, String kind) {
-        AttributeReader all = new FixedHeader(payload, IFINFOMSG, "ifinfomsg").attributes();
+        AttributeReader all = attributes(payload);
         if (!all.seek(IFLA_LINKINFO)) {
             return Optional.empty();
         }

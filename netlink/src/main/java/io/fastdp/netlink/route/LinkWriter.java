@@ -52,7 +52,11 @@ final class LinkWriter {
     }
 
     static AttributeWriter list() {
-        return header(AF_UNSPEC, LinkIndex.NONE, 0, 0).u32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+        return listWithStatistics().u32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+    }
+
+    static AttributeWriter listWithStatistics() {
+        return header(AF_UNSPEC, LinkIndex.NONE, 0, 0);
     }
 
     static AttributeWriter listOfKind(String kind) {

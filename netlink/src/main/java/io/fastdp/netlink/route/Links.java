@@ -34,6 +34,13 @@ public final class Links {
         return socket.dump(query("list links"), LinkWriter.list());
     }
 
+    /** All links, each with its counts of lost incoming frames. */
+    public List<ReceiveDrops> receiveDrops() throws NetlinkException {
+        return socket.dump(
+                new TableSocket.Query<>("list statistics of links", RTM_GETLINK, RTM_NEWLINK, ReceiveDrops::read),
+                LinkWriter.listWithStatistics());
+    }
+
     /** The links of one kind, such as {@code veth}. This is cheaper than {@link #list} if there are many others. */
     public List<Link> ofKind(String kind) throws NetlinkException {
         // The kernel ignores the filter before Linux 4.6, and if the kind's module is not loaded.

@@ -32,7 +32,6 @@ final class VxlanCodec {
     private static final String KIND = "vxlan";
     private static final int IFINFOMSG = 16;
     private static final int NDMSG = 12;
-    private static final int IFLA_STATS64 = 23;
     private static final int IFLA_VXLAN_LINK = 3;
     private static final int IFLA_VXLAN_LOCAL = 4;
     private static final int IFLA_VXLAN_TTL = 5;
@@ -128,7 +127,7 @@ final class VxlanCodec {
 
     /** The second number of {@code struct rtnl_link_stats64}. */
     private static long sent(AttributeReader all) {
-        return all.seek(IFLA_STATS64) && all.length() >= 2 * Long.BYTES
+        return all.seek(Rtnetlink.IFLA_STATS64) && all.length() >= 2 * Long.BYTES
                 ? all.buffer().order(ByteOrder.nativeOrder()).getLong(Long.BYTES)
                 : 0;
     }
