@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>kubernetes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>fastdp-controller</artifactId>
     </dependency>
     <dependency>

@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.netlink.MacAddress;
@@ -175,7 +176,10 @@ public final class AttachedContainers {
         published = all;
         Map<MacAddress, ImmutableSet<InetAddress>> endpoints = new LinkedHashMap<>();
         for (Attachment each : all) {
-            endpoints.putIfAbsent(each.mac(), ImmutableSet.copyOf(each.addresses()));
+            // A guest may have a MAC address of its own, so only it can answer ARP for its addresses.
+            Set<InetAddress> ofGuest = each.guest().map(GuestPort::addresses).orElse(Set.of());
+            endpoints.putIfAbsent(
+                    each.mac(), Sets.difference(each.addresses(), ofGuest).immutableCopy());
             each.guest()
                     .filter(guest -> guest.isActive() && ownership.mayUse(each.hostIndex(), guest.mac()))
                     .ifPresent(guest -> endpoints.putIfAbsent(guest.mac(), ImmutableSet.of()));

@@ -3,6 +3,7 @@ package io.fastdp.guests;
 import com.google.common.collect.Lists;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.text.Abridged;
+import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.GuestPort;
 import io.fastdp.controller.attach.PortHooks;
 import io.fastdp.controller.datapath.BridgeState;
@@ -14,6 +15,7 @@ import io.fastdp.feature.FeatureContext;
 import io.fastdp.feature.Metrics;
 import io.fastdp.feature.Node;
 import io.fastdp.feature.flag.FlagReader;
+import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -168,6 +170,25 @@ public final class GuestFeature implements Feature<GuestFeature.Settings, GuestR
             });
             core.scheduler()
                     .every(MTU_INTERVAL, "MTU of guests", () -> mtus.check(ports.guests(), host.containerMtu()));
+        }
+
+        @Override
+        public AttachmentHooks attachmentHooks(FeatureContext.Platform platform, AttachmentHooks hooks) {
+            GuestPorts ports = started.get();
+            if (ports != null) {
+                platform.service(ApiServerClient.class).ifPresent(api -> followMigrations(api, ports));
+            }
+            return hooks;
+        }
+
+        private void followMigrations(ApiServerClient api, GuestPorts ports) {
+            MigrationTargets targets = context.parts()
+                    .add(new MigrationTargets(
+                            api,
+                            context.problems(),
+                            port -> core.scheduler().run("arrival of a guest", () -> ports.activate(port))));
+            core.host().attached().follow(targets);
+            targets.listed(core.host().attached().lastPublished());
         }
 
         private String nickName(PeerName peer) {

@@ -1,6 +1,7 @@
 package io.fastdp.guests;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Sets;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * {@link #admit} runs on any thread, and {@link #reconcile} on the kernel programmer's. Both block on the kernel.
  *
  * <pre>
- * standby → active  a RARP arrives
+ * standby → active  a RARP arrives, or KubeVirt marks the pod
  * standby → vacant  no living node has the MAC address
  * active  → vacant  another node announces the MAC address
  * vacant  → active  a frame from the MAC address arrives
@@ -110,13 +111,22 @@ public final class GuestPorts implements GuestPort.Admission, Closeable {
 
     /** Follows arrivals and departures, and repairs the table. Call this about once a second. */
     public void reconcile() throws IOException {
+        reconcile(Set.of());
+    }
+
+    /** Ends the standby of a port whose guest has arrived without a RARP. */
+    public void activate(LinkIndex port) throws IOException {
+        reconcile(Sets.intersection(standby.ports(), Set.of(port)));
+    }
+
+    private void reconcile(Set<LinkIndex> marked) throws IOException {
         updateLiveness();
         for (LinkIndex port : standby.ports()) {
             if (node.route().links().get(port).isEmpty()) {
                 standby.remove(port);
             }
         }
-        Set<LinkIndex> arrived = standby.audit();
+        Set<LinkIndex> arrived = Sets.union(standby.audit(), marked);
 
         if (!changes(arrived).isEmpty()) {
             // A container may have passed its MAC address to a guest since the last scan.
@@ -202,6 +212,9 @@ public final class GuestPorts implements GuestPort.Admission, Closeable {
                 () -> {
                     if (next == State.ACTIVE) {
                         node.route().fdb().putAll(List.of(FdbEntry.stat(index, guest.mac())));
+                    } else if (guest.isActive()) {
+                        // Without a RARP from the new node, the bridge would keep sending to this port.
+                        node.route().fdb().deleteAll(List.of(FdbEntry.stat(index, guest.mac())));
                     }
                     node.route().links().setAlias(index, guest.aliasIn(next, port.get()));
                 },

@@ -10,6 +10,9 @@ public final class KubeVirt {
     /** The label of a launcher that was created as the target of a migration. */
     public static final String MIGRATION_LABEL = "kubevirt.io/migrationJobUID";
 
+    /** The annotation that the target of a migration gets when the guest runs in it. */
+    public static final String TARGET_READY_ANNOTATION = "kubevirt.io/migration-target-ready-timestamp";
+
     private KubeVirt() {}
 
     /** Returns the uid of the VirtualMachineInstance that controls a pod, if the pod is a launcher. */

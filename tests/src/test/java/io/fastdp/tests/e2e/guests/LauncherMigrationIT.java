@@ -6,10 +6,8 @@ import static io.fastdp.tests.lab.guest.LauncherCluster.MAC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Lab;
-import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.guest.LauncherCluster;
@@ -128,11 +126,7 @@ class LauncherMigrationIT {
     void connectionsSurviveWithTheFastPaths() throws IOException {
         cluster.start("EBPF=1", "DIRECT_ROUTING=1");
         current = cluster.launch(1);
-        awaitDirectRoutingOfTheAddress(true);
         startGuest();
-        // A real guest is still booting when its node notices that the pod has passed the address on. The nodes then
-        // stop routing it directly, each at its own time.
-        awaitDirectRoutingOfTheAddress(false);
         Await.until(
                 "direct routing",
                 Lab.COMMAND_LIMIT,
@@ -248,6 +242,38 @@ class LauncherMigrationIT {
         cluster.clients().forEach(each -> each.awaitPing(target, cluster::logs));
     }
 
+    @Test
+    @Thorough
+    void targetThatKeepsItsAddressTakesOverWhenKubeVirtMarksIt() throws IOException {
+        cluster.start();
+        TestPod source = TestPod.existing(cluster.lab(), cluster.launch(1).name(), ADDRESS + "/12");
+        Launcher launcher = cluster.launch(2);
+        TestPod target = TestPod.existing(cluster.lab(), launcher.name(), ADDRESS + "/12");
+        cluster.clients().forEach(each -> each.awaitPing(source, cluster::logs));
+        source.run("sysctl", "-qw", "net.ipv4.icmp_echo_ignore_all=1").orFail();
+
+        launcher.markReady();
+
+        cluster.clients().forEach(each -> each.awaitPing(target, cluster::logs));
+    }
+
+    @Test
+    @Thorough
+    void guestWithItsOwnMacAddressAnswersTheFirstRequest() throws IOException {
+        Lab.ipIn(NamespaceGuest.NAME, "link set eth0 address 02:00:00:00:00:05");
+
+        boot();
+
+        for (TestPod client : cluster.clients()) {
+            client.awaitPing(guest.pod(), cluster::logs);
+        }
+        assertThat(cluster.clients())
+                .as("no node has answered ARP with the pod's MAC address")
+                .allMatch(each ->
+                        each.run("ip", "neigh", "show", ADDRESS).output().contains("02:00:00:00:00:05"));
+        assertThat(cluster.clients()).allMatch(each -> EchoCounters.of(each).sent() <= 2);
+    }
+
     private void boot(String... variables) throws IOException {
         cluster.start(variables);
         current = cluster.launch(1);
@@ -258,20 +284,6 @@ class LauncherMigrationIT {
         assertThat(Lab.run(current.name(), "ip", "route").output()).contains("default via " + GATEWAY);
         guest.plugInto(current.bind());
         Lab.ipIn(NamespaceGuest.NAME, "route add default via " + GATEWAY);
-    }
-
-    private void awaitDirectRoutingOfTheAddress(boolean expected) {
-        for (int number = 1; number <= 3; number++) {
-            Node node = cluster.node(number).node();
-            Await.until(
-                    (expected ? "direct routing of " : "the end of direct routing of ") + ADDRESS + " on " + node,
-                    Lab.COMMAND_LIMIT,
-                    cluster::logs,
-                    () -> {
-                        CommandResult table = node.run("nft", "list", "table", "netdev", "fastdp-direct");
-                        return table.succeeded() && table.output().contains(ADDRESS) == expected;
-                    });
-        }
     }
 
     private void connectClients() {

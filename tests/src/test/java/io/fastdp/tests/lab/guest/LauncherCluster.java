@@ -26,12 +26,22 @@ public final class LauncherCluster implements AutoCloseable {
     public record Launcher(KubernetesNode node, String name, String instance, boolean isTarget) {
         /** Publishes the pod on the API server. */
         public void publish(String phase) {
+            publish(phase, "");
+        }
+
+        /** Marks the pod as KubeVirt does when the guest runs in it. */
+        public void markReady() {
+            publish("Running", ",'kubevirt.io/migration-target-ready-timestamp':'2027-01-01T00:00:00Z'");
+        }
+
+        private void publish(String phase, String annotations) {
             node.api().put("pods", KubernetesNode.object("""
-     {'metadata':{'namespace':'shop','name':'%s','annotations':{'fastdp.io/ip':'10.47.0.5'},
+     {'metadata':{'namespace':'shop','name':'%s','annotations':{'fastdp.io/ip':'10.47.0.5'%s},
        'labels':{'app':'vm','kubevirt.io':'virt-launcher','kubevirt.io/created-by':'%s'%s},
-       'ownerReferences':[{'apiVersion':'kubevirt.io/v1','kind':'VirtualMachineInstance','uid':'%2$s','controller':true}]},
+       'ownerReferences':[{'apiVersion':'kubevirt.io/v1','kind':'VirtualMachineInstance','uid':'%3$s','controller':true}]},
       'spec':{'nodeName':'%s'},'status':{'phase':'%s','podIP':'%s'}}""".formatted(
                             name,
+                            annotations,
                             instance,
                             isTarget ? ",'kubevirt.io/migrationJobUID':'job'" : "",
                             node.node().name(),
