@@ -36,6 +36,7 @@ public enum Need {
     CONTAINERD_2,
     COREDNS,
     HELM,
+    HELM_4,
     NOMAD,
     /** The package, the image and the manifest of the latest release. */
     LATEST_ARTIFACTS,
