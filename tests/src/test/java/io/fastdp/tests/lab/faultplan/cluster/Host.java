@@ -18,6 +18,8 @@ import java.util.function.Predicate;
 
 /** A machine that can be switched off. Its disk and settings last, and each boot gives it a new {@link Node}. */
 public final class Host {
+    private static final int CARD_MEGABITS = 50;
+
     private final FaultCluster cluster;
     private final int number;
     private final AgentProcess agent;
@@ -79,6 +81,7 @@ public final class Host {
         cluster.underlay().plugIn(this);
         if (features.contains(Feature.ESP_OFFLOAD)) {
             cluster.lab().enableGro(node);
+            cluster.lab().shape(node, CARD_MEGABITS);
         }
         if (features.contains(Feature.EBPF)) {
             // The cache has other rules on a host without br_netfilter.
