@@ -20,6 +20,8 @@ import io.fastdp.controller.membership.Members;
 import io.fastdp.controller.neighbour.NeighbourRelay;
 import io.fastdp.controller.overlay.HeldPeerRedialler;
 import io.fastdp.controller.secondary.HostIsolation;
+import io.fastdp.controller.shares.ConntrackShare;
+import io.fastdp.controller.shares.SharedResource;
 import io.fastdp.controller.startup.DeviceSetupContext;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
@@ -59,6 +61,7 @@ final class Maintenance {
         BridgeState bridge = devices.bridge();
         maintainBridge(devices.setup(), devices.isolation());
         maintainForwarding();
+        watchShares();
         devices.setup().selector().restartWhenModuleAppears(bridge, scheduler, agent.restart(mesh));
         forwarding.addresses().ifPresent(this::maintainAddresses);
         if (bridge.routerPort().isPresent()) {
@@ -124,6 +127,21 @@ final class Maintenance {
                             || announcing.contains(peer)
                             || mesh.view().topology().peer(peer).isPresent());
         });
+    }
+
+    private void watchShares() {
+        var conntrack = agent.parts.add(new ConntrackShare(agent.kernel, host.attached()::lastPublished, agent.shares));
+        scheduler.every(ConntrackShare.INTERVAL, "shares of the conntrack table", conntrack::check);
+        scheduler.every(
+                LIST_INTERVAL,
+                "shares of the flows for rare frames",
+                () -> loop.state()
+                        .learning()
+                        .reactiveFlows()
+                        .offender()
+                        .filter(it -> agent.clock.get().minus(it.at()).compareTo(LIST_INTERVAL.multipliedBy(2)) < 0)
+                        .filter(it -> loop.state().endpoints().local().containsKey(it.mac()))
+                        .ifPresent(it -> agent.shares.record(it.mac(), SharedResource.RARE_FRAMES)));
     }
 
     private void maintainAddresses(IpamIntegration addresses) {

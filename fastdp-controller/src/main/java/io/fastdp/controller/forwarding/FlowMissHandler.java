@@ -70,7 +70,7 @@ final class FlowMissHandler {
                 : new Transition(
                         next.withLearning(next.learning()
                                 .withReactiveFlows(
-                                        next.learning().reactiveFlows().with(flow.get(), now))),
+                                        next.learning().reactiveFlows().with(flow.get(), frame.source(), now))),
                         step.effects());
     }
 
@@ -140,7 +140,7 @@ final class FlowMissHandler {
     private Transition forged() {
         ReactiveFlows known = state.learning().reactiveFlows();
         boolean isNew = reactive.flowFor(frame)
-                .filter(flow -> !known.with(flow, now).since().equals(known.since()))
+                .filter(flow -> !known.with(flow, frame.source(), now).since().equals(known.since()))
                 .isPresent();
         String owner = state.peerOf(frame.source()).map(this::named).orElseThrow();
         String line = "Captured frame from MAC ( " + frame.source() + " ) to ( " + frame.destination()

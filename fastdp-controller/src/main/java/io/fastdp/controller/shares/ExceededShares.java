@@ -5,6 +5,7 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.attach.Attachment;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -38,7 +39,7 @@ public final class ExceededShares {
     private final Map<Key, Excess> excesses = new LinkedHashMap<>();
     private Supplier<List<Attachment>> containers = List::of;
 
-    /** @param client an address or a bridge port */
+    /** @param client an IP address, a MAC address or a bridge port */
     private record Key(Object client, SharedResource resource) {}
 
     /** @param name completes when the container runtime has answered */
@@ -72,6 +73,11 @@ public final class ExceededShares {
                 new Key(port, resource),
                 each -> each.hostIndex().equals(port),
                 () -> "the device with index " + port.value());
+    }
+
+    /** Notes that frames from this MAC address have been refused. */
+    public void record(MacAddress sender, SharedResource resource) {
+        record(new Key(sender, resource), each -> each.mac().equals(sender), () -> "the sender " + sender);
     }
 
     private synchronized void record(Key key, Predicate<Attachment> isOffender, Supplier<String> otherName) {

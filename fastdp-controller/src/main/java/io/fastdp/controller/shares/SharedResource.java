@@ -5,6 +5,8 @@ public enum SharedResource {
     HTTP_CONNECTIONS("holds too many connections to the agent's HTTP port, so its oldest ones are closed"),
     DNS_QUERIES("has too many unanswered DNS queries, so its further ones fail"),
     DNS_CONNECTIONS("holds too many connections to the name server, so its further ones are refused"),
+    CONNTRACK("fills the conntrack table (net.netfilter.nf_conntrack_max), so its new connections are dropped"),
+    RARE_FRAMES("sends frames with too many different VLANs and EtherTypes, so the further ones are slow or lost"),
     MAC_ADDRESSES("sends from too many MAC addresses, so other nodes do not learn its further ones");
 
     private final String excess;

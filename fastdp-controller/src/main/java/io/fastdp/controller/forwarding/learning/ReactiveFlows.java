@@ -2,9 +2,11 @@ package io.fastdp.controller.forwarding.learning;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,11 +17,20 @@ import java.util.Optional;
  * each of many destination addresses. Frames beyond the limits are handled in user space and counted. Immutable.
  *
  * @param since when each flow was added
+ * @param senders the source address of the frame that caused each flow
  * @param refused the number of frames that got no flow because a limit was reached
+ * @param offender the last local sender that was refused although it had more than a few flows
  */
-public record ReactiveFlows(ImmutableMap<ReactiveFlowMatch, Duration> since, long refused) {
+public record ReactiveFlows(
+        ImmutableMap<ReactiveFlowMatch, Duration> since,
+        ImmutableMap<ReactiveFlowMatch, MacAddress> senders,
+        long refused,
+        Optional<Offender> offender) {
+    /** @param at when its last frame was refused */
+    public record Offender(MacAddress mac, Duration at) {}
+
     /** None. */
-    static final ReactiveFlows NONE = new ReactiveFlows(ImmutableMap.of(), 0);
+    static final ReactiveFlows NONE = new ReactiveFlows(ImmutableMap.of(), ImmutableMap.of(), 0, Optional.empty());
 
     /** After this time the next frame is a miss again. */
     static final Duration LIFETIME = Duration.ofMinutes(10);
@@ -39,6 +50,12 @@ public record ReactiveFlows(ImmutableMap<ReactiveFlowMatch, Duration> since, lon
     /** The maximum number of flows for frames from all other peers. */
     static final int REMOTE_LIMIT = 4096;
 
+    /** A sender with fewer flows than this may use a reserve beyond each limit, so that another one cannot lock it out. */
+    static final int FEW = 16;
+
+    /** The size of that reserve. */
+    static final int RESERVE = 128;
+
     /** Addresses of other peers' containers whose frames from our bridge are dropped. */
     public ImmutableSet<MacAddress> forged() {
         return since.keySet().stream()
@@ -47,23 +64,33 @@ public record ReactiveFlows(ImmutableMap<ReactiveFlowMatch, Duration> since, lon
                 .collect(ImmutableSet.toImmutableSet());
     }
 
-    /** Adds a flow, if there is room. */
-    public ReactiveFlows with(ReactiveFlowMatch flow, Duration now) {
+    /** Adds the flow for a frame from this source address, if there is room. */
+    public ReactiveFlows with(ReactiveFlowMatch flow, MacAddress sender, Duration now) {
         if (since.containsKey(flow)) {
             return this;
         }
-        if (isFull(flow)) {
-            return new ReactiveFlows(since, refused + 1);
+        int excess = excess(flow);
+        if (excess >= 0) {
+            boolean hasMany = Collections.frequency(senders.values(), sender) >= FEW;
+            if (hasMany || excess >= RESERVE || flow.isForged()) {
+                boolean offends = hasMany && flow.tunnel().isEmpty() && !flow.isForged();
+                return new ReactiveFlows(
+                        since, senders, refused + 1, offends ? Optional.of(new Offender(sender, now)) : offender);
+            }
         }
-        return new ReactiveFlows(
-                ImmutableMap.<ReactiveFlowMatch, Duration>builderWithExpectedSize(since.size() + 1)
-                        .putAll(since)
-                        .put(flow, now)
-                        .buildOrThrow(),
-                refused);
+        return new ReactiveFlows(plus(since, flow, now), plus(senders, flow, sender), refused, offender);
     }
 
-    private boolean isFull(ReactiveFlowMatch flow) {
+    private static <V> ImmutableMap<ReactiveFlowMatch, V> plus(
+            ImmutableMap<ReactiveFlowMatch, V> map, ReactiveFlowMatch flow, V value) {
+        return ImmutableMap.<ReactiveFlowMatch, V>builderWithExpectedSize(map.size() + 1)
+                .putAll(map)
+                .put(flow, value)
+                .buildOrThrow();
+    }
+
+    /** By how many flows the limits for this kind of flow are exceeded; negative if there is room. */
+    private int excess(ReactiveFlowMatch flow) {
         Optional<PeerName> sender = flow.tunnel().map(ReactiveFlowMatch.OverlayPath::source);
         int same = 0;
         int remote = 0;
@@ -77,9 +104,9 @@ public record ReactiveFlows(ImmutableMap<ReactiveFlowMatch, Duration> since, lon
             }
         }
         if (sender.isPresent()) {
-            return same >= PEER_LIMIT || remote >= REMOTE_LIMIT;
+            return Math.max(same - PEER_LIMIT, remote - REMOTE_LIMIT);
         }
-        return same >= (flow.isForged() ? FORGED_LIMIT : LOCAL_LIMIT);
+        return same - (flow.isForged() ? FORGED_LIMIT : LOCAL_LIMIT);
     }
 
     /** Removes expired flows. */
@@ -89,6 +116,12 @@ public record ReactiveFlows(ImmutableMap<ReactiveFlowMatch, Duration> since, lon
             Duration life = entry.getKey().isForged() ? FORGED_LIFETIME : LIFETIME;
             return entry.getValue().plus(life).compareTo(now) <= 0;
         });
-        return left.size() == since.size() ? this : new ReactiveFlows(ImmutableMap.copyOf(left), refused);
+        return left.size() == since.size()
+                ? this
+                : new ReactiveFlows(
+                        ImmutableMap.copyOf(left),
+                        ImmutableMap.copyOf(Maps.filterKeys(senders, left::containsKey)),
+                        refused,
+                        offender);
     }
 }

@@ -268,6 +268,7 @@ public class ReactiveFlowMatchTest {
         ReactiveFlows rare = scene.state.learning().reactiveFlows();
         assertThat(rare.since()).hasSize(ReactiveFlows.LOCAL_LIMIT);
         assertThat(rare.refused()).isPositive();
+        assertThat(rare.offender()).map(ReactiveFlows.Offender::mac).contains(HERE);
         assertThat(scene.missed(VLAN, 2, 2, 1, AT_2, HERE)).isEqualTo("frame -> br");
         assertThat(scene.state.learning().reactiveFlows().since())
                 .as("others have room of their own")
@@ -282,6 +283,12 @@ public class ReactiveFlowMatchTest {
 
         assertThat(scene.state.learning().reactiveFlows().since()).hasSize(ReactiveFlows.PEER_LIMIT);
         assertThat(scene.state.learning().reactiveFlows().refused()).isEqualTo(ReactiveFlows.PEER_LIMIT);
+
+        scene.missed(tagged(0x5000, 0x8100), 2, 2, 1, ForwardingFixture.mac(2, 77), HERE);
+
+        assertThat(scene.state.learning().reactiveFlows().since())
+                .as("another container of that peer uses the reserve")
+                .hasSize(ReactiveFlows.PEER_LIMIT + 1);
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.fastdp.feature.http;
 
-import java.util.stream.Collectors;
-import java.util.List;
 import io.fastdp.base.log.LogMessageFormatter;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * A response of the agent's HTTP API. A long body is produced and sent in parts. Immutable.
@@ -89,7 +89,11 @@ public record ApiResponse(
 
     /** Several errors, each in one line. */
     public static ApiResponse errors(int status, List<String> lines) {
-        return text(status, lines.stream().map(line -> LogMessageFormatter.singleLine(line) + "\n").collect(Collectors.joining()));
+        return text(
+                status,
+                lines.stream()
+                        .map(line -> LogMessageFormatter.singleLine(line) + "\n")
+                        .collect(Collectors.joining()));
     }
 
     /** The response to a request whose work an executor has rejected. */

@@ -112,9 +112,9 @@ class DatapathLossIncidentsIT extends IncidentFixture {
                 () -> "",
                 () -> Integer.parseInt(scene.shell("node01 sysctl -n net.netfilter.nf_conntrack_count")
                                 .strip())
-                        >= 100);
+                        >= 90);
 
-        assertOnlyCause(scene.drops(), "the conntrack table of .* is full");
+        assertOnlyCause(scene.drops(), "(the conntrack table of .* is full|container has filled the conntrack table)");
     }
 
     @Test
