@@ -1,6 +1,5 @@
 package io.fastdp.controller.shares;
 
-import io.fastdp.netlink.nft.FieldValue;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
@@ -16,6 +15,7 @@ import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.conntrack.ConnectionFilter;
 import io.fastdp.netlink.conntrack.ConntrackNetlink;
 import io.fastdp.netlink.conntrack.TrackedConnection;
+import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;

@@ -52,6 +52,7 @@ class ContainerSharesIT {
     private TestPod offender;
     private TestPod bystander;
     private TestPod remote;
+    private String outsideHost;
     private String gateway;
     private String usualCapacity;
 
@@ -59,12 +60,13 @@ class ContainerSharesIT {
     void start() throws IOException {
         Environment.requireOwnKernel();
         lab = Lab.open();
+        outsideHost = lab.ownAddress();
         serveOutside();
-        Path resolvers =
-                Files.writeString(lab.directory("etc").resolve("resolv.conf"), "nameserver " + lab.ownAddress());
+        Path resolvers = Files.writeString(lab.directory("etc").resolve("resolv.conf"), "nameserver " + outsideHost);
         cluster = Cluster.start(
                 lab,
                 2,
+                "--host-rules=auto",
                 "--no-dns=false",
                 "--dns-listen-address=0.0.0.0:53",
                 "--resolv-conf=" + resolvers,
@@ -101,7 +103,7 @@ class ContainerSharesIT {
     void offenderIsNamedAndSuffersAlone(SharedResource resource) {
         Runnable misbehaviour = misbehaviour(resource);
 
-        Await.until("a status that names the offender", Lab.COMMAND_LIMIT, cluster::logs, () -> {
+        Await.until("a status that names the offender", Lab.COMMAND_LIMIT, this::describe, () -> {
             misbehaviour.run();
             return status().matches("(?s).*container \\S+ \\(port \\S+\\) " + excess(resource) + ".*");
         });
@@ -132,7 +134,7 @@ class ContainerSharesIT {
 
     private Runnable misbehaviour(SharedResource resource) {
         if (resource == SharedResource.CONNTRACK) {
-            Lab.shell("sysctl -qw " + CONNTRACK_MAX + "=2000").orFail();
+            Lab.shell("sysctl -qw " + CONNTRACK_MAX + "=1000").orFail();
         }
         String towardsRemote = remote.mac().replace(":", "");
         String own = offender.mac().replace(":", "");
@@ -142,7 +144,7 @@ class ContainerSharesIT {
             case DNS_CONNECTIONS -> () -> connect(gateway, 53, 150);
             case CONNTRACK ->
                 () -> {
-                    connect(lab.ownAddress(), OUTSIDE_PORT, 60);
+                    connect(outsideHost, OUTSIDE_PORT, 200);
                     Await.pause(Duration.ofMillis(500));
                 };
             case DNS_QUERIES -> this::askForADeadName;
@@ -223,7 +225,7 @@ class ContainerSharesIT {
             try (Socket outside = new Socket();
                     Socket probe = new Socket();
                     DatagramSocket lookup = new DatagramSocket()) {
-                outside.connect(new InetSocketAddress(lab.ownAddress(), OUTSIDE_PORT), TIMEOUT_MILLIS);
+                outside.connect(new InetSocketAddress(outsideHost, OUTSIDE_PORT), TIMEOUT_MILLIS);
 
                 probe.connect(new InetSocketAddress(gateway, METRICS_PORT), TIMEOUT_MILLIS);
                 probe.setSoTimeout(TIMEOUT_MILLIS);
@@ -241,6 +243,14 @@ class ContainerSharesIT {
         });
     }
 
+    private String describe() {
+        return status()
+                + cluster.node(1)
+                        .run("sysctl", "net.netfilter.nf_conntrack_count")
+                        .output()
+                + cluster.logs();
+    }
+
     private String status() {
         return cluster.agent(1).http("/status").output();
     }
@@ -248,9 +258,9 @@ class ContainerSharesIT {
     /** Starts a server that keeps its connections open, and a name server that ignores the name {@code dead.test}. */
     private void serveOutside() throws IOException {
         ServerSocket server = new ServerSocket();
-        DatagramSocket names = new DatagramSocket(new InetSocketAddress(lab.ownAddress(), 53));
+        DatagramSocket names = new DatagramSocket(new InetSocketAddress(outsideHost, 53));
         sockets.addAll(List.of(server, names));
-        server.bind(new InetSocketAddress(lab.ownAddress(), OUTSIDE_PORT), 1024);
+        server.bind(new InetSocketAddress(outsideHost, OUTSIDE_PORT), 1024);
         untilClosed(() -> sockets.add(server.accept()));
         untilClosed(() -> {
             DatagramPacket packet = new DatagramPacket(new byte[512], 512);
