@@ -1,5 +1,8 @@
 package io.fastdp.tests.lab.faultplan.invariants;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.faultplan.cluster.Host;
 import io.fastdp.tests.lab.faultplan.cluster.KernelTables;
@@ -12,7 +15,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** With the same flags and as many containers as before, a host has no more threads, files or kernel entries. */
-public record NoGrowth(Host host, Map<String, Integer> before) implements Invariant {
+public record NoGrowth(Host host, Map<String, Integer> before, Multiset<String> filesBefore) implements Invariant {
     /** Thread pools and requests in progress make these two vary. */
     private static final Map<String, Integer> TOLERANCE = Map.of("threads", 3, "open files", 3);
 
@@ -20,18 +23,33 @@ public record NoGrowth(Host host, Map<String, Integer> before) implements Invari
 
     /** Takes the present sizes as the bounds. */
     public static NoGrowth of(Host host) {
-        return new NoGrowth(host, sizes(host));
+        return new NoGrowth(host, sizes(host), files(host));
     }
 
     @Override
     public void check(Violations found) {
         sizes(host).forEach((name, size) -> {
             int earlier = before.getOrDefault(name, 0);
-            found.expect(
-                    size <= earlier + TOLERANCE.getOrDefault(name, 0),
-                    Kind.GROWTH,
-                    "the " + name + " of " + host + " grew from " + earlier + " to " + size);
+            if (size > earlier + TOLERANCE.getOrDefault(name, 0)) {
+                String added =
+                        name.equals("open files") ? ", by " + Multisets.difference(files(host), filesBefore) : "";
+                found.add(Kind.GROWTH, "the " + name + " of " + host + " grew from " + earlier + " to " + size + added);
+            }
         });
+    }
+
+    /** Describes the agent's open files, without the numbers that change when one is opened again. */
+    private static Multiset<String> files(Host host) {
+        String listing = """
+                cd /proc/%d; for file in $(readlink fd/*); do
+                    case $file in
+                        socket:*) inode=${file#socket:?}; inode=${inode%%?}
+                            awk -v inode=$inode '$9 == inode || $7 == inode { print FILENAME } $10 == inode { print FILENAME, FILENAME ~ /netlink/ ? $2 : $3 }' \\
+                                net/netlink net/tcp* net/udp net/udp6 net/raw* net/packet net/unix | grep . || echo socket ;;
+                        *) echo "${file%%%%:?[0-9]*}" ;;
+                    esac
+                done""".formatted(host.agent().api().pid());
+        return HashMultiset.create(host.shell(listing).output().lines().toList());
     }
 
     private static Map<String, Integer> sizes(Host host) {
