@@ -38,6 +38,11 @@ record QuietDoctor(FaultCluster cluster) implements Invariant {
         if (cluster.hosts().stream().anyMatch(Host::hasOnlySleeve)) {
             phrases.add("sleeve");
         }
+        // 0.7.0 takes the refusal of the datagrams that the test sends to the VXLAN port for a lost key.
+        cluster.hosts().stream()
+                .filter(host -> !host.isCurrent())
+                .forEach(host ->
+                        phrases.add(host + ": this host lacks the right IPsec key for packets (XfrmOutNoStates)"));
         if (cluster.host(1).has(Feature.PASSWORD)) {
             phrases.add("the connection is encrypted");
         }
