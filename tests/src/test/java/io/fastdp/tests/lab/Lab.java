@@ -222,13 +222,13 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
         node.run("ethtool -K eth0 gro on rx-udp-gro-forwarding on".split(" ")).orFail();
     }
 
-    /** Gives a node's card a rate, and the queue that systemd gives a physical one. */
-    public void shape(Node node, int megabits) {
+    /** Gives a node's card a rate and a queue. That of systemd is {@code fq_codel}. */
+    public void shape(Node node, int megabits, String queue) {
         node.run("sh", "-ec", """
                 tc qdisc add dev eth0 root handle 1: htb default 1
                 tc class add dev eth0 parent 1: classid 1:1 htb rate %dmbit burst 100k quantum 60000
-                tc qdisc add dev eth0 parent 1:1 fq_codel
-                """.formatted(megabits)).orFail();
+                tc qdisc add dev eth0 parent 1:1 %s
+                """.formatted(megabits, queue)).orFail();
     }
 
     /** A node's next hop drops larger packets without an ICMP message. */

@@ -81,7 +81,7 @@ public final class Host {
         cluster.underlay().plugIn(this);
         if (features.contains(Feature.ESP_OFFLOAD)) {
             cluster.lab().enableGro(node);
-            cluster.lab().shape(node, CARD_MEGABITS);
+            cluster.lab().shape(node, CARD_MEGABITS, "fq_codel");
         }
         if (features.contains(Feature.EBPF)) {
             // The cache has other rules on a host without br_netfilter.
