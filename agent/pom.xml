@@ -239,6 +239,15 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <id>analyze</id>
+            <configuration>
+              <!-- Only this module's tests name it, but the test scope would remove it from the program's libraries. -->
+              <ignoredNonTestScopedDependencies>
+                <ignoredNonTestScopedDependency>com.fasterxml.jackson.core:jackson-core</ignoredNonTestScopedDependency>
+              </ignoredNonTestScopedDependencies>
+            </configuration>
+          </execution>
+          <execution>
             <!-- What scripts/build puts into dist/lib beside this module's jar. -->
             <id>libraries</id>
             <phase>package</phase>

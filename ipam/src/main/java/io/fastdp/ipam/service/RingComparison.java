@@ -1,9 +1,9 @@
 package io.fastdp.ipam.service;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
 import io.fastdp.mesh.peer.PeerName;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -20,7 +20,7 @@ final class RingComparison {
     private final Set<PeerName> compared = new HashSet<>();
     private final Set<Long> mergedDigests = new HashSet<>();
     /** A state that several neighbours offer is fetched from only one of them. */
-    private final SetMultimap<Long, PeerName> offers = HashMultimap.create();
+    private final Map<Long, Set<PeerName>> offers = new HashMap<>();
 
     private boolean isOver;
 
@@ -38,7 +38,7 @@ final class RingComparison {
         if (digest == ours || mergedDigests.contains(digest)) {
             add(Set.of(neighbour));
         } else if (!isOver) {
-            offers.put(digest, neighbour);
+            offers.computeIfAbsent(digest, any -> new HashSet<>()).add(neighbour);
         }
     }
 
@@ -46,7 +46,7 @@ final class RingComparison {
     synchronized void received(PeerName sender, long digest) {
         mergedDigests.add(digest);
         compared.add(sender);
-        add(offers.removeAll(digest));
+        add(offers.getOrDefault(digest, Set.of()));
     }
 
     private void add(Set<PeerName> peers) {

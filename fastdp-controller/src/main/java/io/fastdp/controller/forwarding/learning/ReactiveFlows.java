@@ -26,7 +26,7 @@ public record ReactiveFlows(
         ImmutableMap<ReactiveFlowMatch, MacAddress> senders,
         long refused,
         Optional<Offender> offender) {
-    /** @param at when its last frame was refused */
+    /** A local sender, and when its last frame was refused. */
     public record Offender(MacAddress mac, Duration at) {}
 
     /** None. */
