@@ -122,6 +122,6 @@ class DatapathLossIncidentsIT extends IncidentFixture {
         scene.fault("node01 tc qdisc add dev eth0 root netem duplicate 100%", "node01 tc qdisc delete dev eth0 root");
         scene.traffic.send(SOUND, 100);
 
-        assertOnlyCause(scene.drops(), "IPsec on node02 drops packets that arrive twice");
+        assertOnlyCause(scene.drops(), "IPsec on node02 drops packets that arrive .*twice");
     }
 }

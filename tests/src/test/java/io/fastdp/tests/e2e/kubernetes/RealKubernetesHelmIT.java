@@ -2,6 +2,7 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.MoreCollectors;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
@@ -44,11 +45,10 @@ class RealKubernetesHelmIT {
                 .get(0)
                 .commands());
         terminal.paste("helm upgrade fastdp deploy/chart -n kube-system --reuse-values --set image=fastdp:2");
-        terminal.paste(Page.read("docs/install/kubernetes.md")
-                .from("With Helm")
-                .blocks()
-                .get(1)
-                .commands());
+        terminal.paste(Page.read("docs/install/kubernetes.md").before("4. Wait for the agents").blocks().stream()
+                .map(Page.Block::commands)
+                .filter(commands -> commands.startsWith("helm upgrade"))
+                .collect(MoreCollectors.onlyElement()));
 
         assertThat(terminal.paste(SETTINGS)).contains("fastdp:2", "FLOWS").doesNotContain("EXPECT_NPC");
         terminal.paste("helm rollback fastdp 1 -n kube-system");
