@@ -70,6 +70,7 @@ public final class ConntrackShare implements Closeable {
     // These are confined to the thread.
     private final ManagedTable table;
     private Set<InetAddress> offenders = Set.of();
+    private Set<InetAddress> blocked = Set.of();
     private int checksUntilCount;
     private String lastError = "";
 
@@ -115,7 +116,7 @@ public final class ConntrackShare implements Closeable {
         }
     }
 
-    private void enforce(Usage usage) throws NetlinkException {
+    private void enforce(Usage usage) throws IOException {
         Set<InetAddress> local = containers.get().stream()
                 .flatMap(each -> each.addressesWithGuest().stream())
                 .collect(Collectors.toSet());
@@ -130,14 +131,17 @@ public final class ConntrackShare implements Closeable {
             checksUntilCount = CHECKS_PER_COUNT;
             offenders = findOffenders(usage, local);
         }
-        Set<InetAddress> blocked = isCrowded ? offenders : Set.of();
+        Set<InetAddress> blockedBefore = blocked;
+        blocked = isCrowded ? offenders : Set.of();
         blocked.forEach(each -> shares.record(each, SharedResource.CONNTRACK));
         needsRound = true;
         table.maintain(blocked.isEmpty() ? Optional.empty() : Optional.of(content(blocked)));
         needsRound = isCrowded || !offenders.isEmpty();
         delete(detached, Long.MAX_VALUE);
-        if (detached.isEmpty() && usage.above(FULL) > 0) {
-            delete(blocked, usage.above((CROWDED + FULL) / 2));
+        // Once a container is blocked, further growth comes from others, and must not cost it more connections.
+        Usage now = Usage.read();
+        if (now.above(FULL) > 0) {
+            delete(Sets.difference(blocked, blockedBefore), now.above((CROWDED + FULL) / 2));
         }
     }
 
