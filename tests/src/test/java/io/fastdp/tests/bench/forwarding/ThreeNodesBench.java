@@ -5,6 +5,7 @@ import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.BridgedEndpoints;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
@@ -15,14 +16,11 @@ import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.traffic.PingReport;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -165,7 +163,7 @@ class ThreeNodesBench {
         double residentBefore = agent.resourceUsage().residentMebibytes();
         long start = System.nanoTime();
 
-        addEndpoints(cluster.node(2), 0);
+        BridgedEndpoints.add(cluster.node(2), 0, ENDPOINTS);
 
         awaitFlows(ENDPOINTS);
         double taken = secondsSince(start);
@@ -174,7 +172,7 @@ class ThreeNodesBench {
         Figures.record(Subject.ENDPOINTS, "10 000 new endpoints: growth of resident memory", grown, "MiB");
 
         cluster.agent(2).kill();
-        addEndpoints(cluster.node(2), 1);
+        BridgedEndpoints.add(cluster.node(2), 1, ENDPOINTS);
         Programmed before = Programmed.by(agent);
         cluster.relaunch(2); // It announces at once all that it finds.
         awaitFlows(2 * ENDPOINTS);
@@ -227,24 +225,5 @@ class ThreeNodesBench {
         double since(Programmed before) {
             return (flows - before.flows) / (seconds - before.seconds);
         }
-    }
-
-    /** Ten thousand more addresses behind one pod of a node. */
-    private static void addEndpoints(Node node, int group) throws IOException {
-        String port = node.links().stream()
-                .filter(name -> name.startsWith("vethwepl"))
-                .findFirst()
-                .orElseThrow();
-        List<String> lines = IntStream.range(0, ENDPOINTS)
-                .mapToObj(i -> String.format(
-                        Locale.ROOT,
-                        "fdb add 0a:58:0a:%02x:%02x:%02x dev %s master static",
-                        group,
-                        i >> 8,
-                        i & 0xff,
-                        port))
-                .toList();
-        Path script = Files.write(node.lab().directory("scale").resolve("fdb"), lines);
-        node.run("bridge", "-batch", script.toString()).orFail();
     }
 }

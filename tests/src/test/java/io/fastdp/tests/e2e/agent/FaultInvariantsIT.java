@@ -68,7 +68,8 @@ class FaultInvariantsIT {
             restartWithout(run, Feature.ISOLATE_SUBNETS);
             expect(run, () -> run.cluster().traffic().checkLoss(run.cluster().violations()), Kind.ISOLATION);
             run.cluster().violations().clear();
-            run.perform("add-launcher 1; check-guest; add-launcher 2");
+            // A running agent could remove the entry before the check sees it.
+            run.perform("add-launcher 1; check-guest; add-launcher 2; pause 2");
             run.cluster()
                     .host(2)
                     .shell(
