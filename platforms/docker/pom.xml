@@ -34,6 +34,14 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>diagnostics</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>feature-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>dns</artifactId>
     </dependency>
     <dependency>
@@ -43,6 +51,10 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -64,7 +64,8 @@ final class AgentContext {
         ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
         this.shares = new ExceededShares(clock, container -> DockerContainers.nameOf(docker, container));
         problems.watch(shares::problems);
-        this.features = new RunningFeatures(new FeatureContext(config, self, kernel, clock, problems, docker, parts));
+        this.features =
+                new RunningFeatures(new FeatureContext(config, self, kernel, clock, problems, shares, docker, parts));
     }
 
     /** Returns an action that restarts the agent in this process, with the peers that it now dials. */

@@ -16,9 +16,8 @@ import io.fastdp.controller.shares.ExceededShares;
 import io.fastdp.controller.shares.SharedResource;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.dns.DnsService;
-import io.fastdp.dns.DnsStatus;
 import io.fastdp.docker.DockerIntegration;
+import io.fastdp.feature.ContainerNames;
 import io.fastdp.feature.Feature;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -73,10 +72,8 @@ final class AgentFacade implements AgentControl {
         Optional<DockerIntegration> docker = running.docker();
         RouterReport router = collector.router().report();
         AgentStatus.Host host = collector.host().status();
-        Optional<DnsStatus> names = names().map(DnsService::status);
         List<Problem> problems = new ArrayList<>(collector.problems());
         problems.addAll(extension.problems(router));
-        names.ifPresent(dns -> problems.addAll(Problem.all(ProblemCode.DNS, dns.problems())));
         docker.ifPresent(it -> problems.addAll(Problem.all(ProblemCode.DOCKER, it.problems())));
         running.cni().flatMap(cni -> cni.refused().problem()).ifPresent(problems::add);
         Optional<Problem> notReady =
@@ -88,8 +85,7 @@ final class AgentFacade implements AgentControl {
                 router,
                 collector.router().dataPathReport(),
                 host,
-                collector.features().get().with(docker.flatMap(DockerIntegration::status)),
-                names));
+                collector.features().get().with(docker.flatMap(DockerIntegration::status))));
     }
 
     @Override
@@ -115,8 +111,8 @@ final class AgentFacade implements AgentControl {
     }
 
     @Override
-    public Optional<DnsService> names() {
-        return agent.get().flatMap(running -> running.core().host().names());
+    public Optional<ContainerNames> names() {
+        return agent.get().flatMap(running -> running.features().names());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.fastdp.agent;
 
+import io.fastdp.agent.feature.Features;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.file.AgentFile;
@@ -12,7 +13,6 @@ import io.fastdp.controller.device.CaptureOffloads;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
-import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.Closeable;
 import java.io.IOException;
@@ -93,9 +93,7 @@ public final class AgentLifecycle {
      */
     public static int runOnHost(LaunchConfig config, Runnable onReady) {
         Runnable ready = () -> {
-            if (config.names().isEmpty()) {
-                StandbyForwarderClient.dismiss();
-            }
+            Features.dismissUnneededStandby(config.features());
             onReady.run();
         };
         return new AgentLifecycle(config, NetlinkKernel.host(), AgentExtension.NONE, ready).run();

@@ -1,6 +1,5 @@
 package io.fastdp.agent;
 
-import com.google.common.collect.Maps;
 import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
@@ -14,6 +13,7 @@ import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.membership.PathRevoker;
 import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.feature.ContainerNames;
 import io.fastdp.feature.Node;
 import io.fastdp.feature.PacketCache;
 import io.fastdp.firewall.ExternalPolicyMode;
@@ -24,9 +24,7 @@ import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Shows the features their parts of the agent. */
@@ -168,15 +166,7 @@ record AgentNode(AgentContext agent, AgentCore core, HttpApi api) implements Nod
     }
 
     @Override
-    public Optional<String> nameOf(Inet4Address address) {
-        return core.host().names().flatMap(names -> names.table().nameOf(address));
-    }
-
-    @Override
-    public void reserveNames(Map<Inet4Address, String> names) {
-        core.host()
-                .names()
-                .ifPresent(dns -> dns.table()
-                        .setReserved(Map.copyOf(Maps.transformValues(names, name -> name + "." + dns.domain()))));
+    public Optional<ContainerNames> names() {
+        return agent.features.names();
     }
 }

@@ -12,7 +12,6 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.HairpinBroadcastFilter;
 import io.fastdp.controller.bridge.DeviceReconciler;
-import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.device.RepairBackoff;
 import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.controller.gateway.RoutedFilter;
@@ -20,7 +19,6 @@ import io.fastdp.controller.neighbour.ProbeReplyFilter;
 import io.fastdp.controller.startup.DeviceSetupContext;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.dns.DnsService;
 import io.fastdp.feature.Feature;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.netlink.MacAddress;
@@ -30,7 +28,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The third stage of the start: adopts the attached containers, and starts the firewall rules and the DNS server. */
+/** The third stage of the start: adopts the attached containers, and starts the firewall rules. */
 record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding) {
     /** @param found the containers that are attached already */
     HostServices run(List<Attachment> found, HttpApi api) throws IOException {
@@ -56,12 +54,11 @@ record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding)
                 agent.containers,
                 AttachExecutor.afterTimeout()));
         PeerRpc rpc = agent.parts.add(PeerRpc.on(forwarding.mesh(), agent.config.mesh(), forwarding.gossip()));
-        Optional<DnsService> names = agent.config.names().map(this::startDns);
         AttachmentHooks hooks = forwarding
                 .allocator()
                 .map(allocator -> GatewayReservationReleaser.register(rpc, allocator))
                 .orElse(AttachmentHooks.NONE);
-        return new HostServices(bridge, firewall, executor, rpc, names, hooks);
+        return new HostServices(bridge, firewall, executor, rpc, hooks);
     }
 
     private HostBridge bridge() throws IOException {
@@ -88,16 +85,5 @@ record HostStage(AgentContext agent, NodeDevices devices, Forwarding forwarding)
         HostGateway gateway =
                 agent.parts.add(HostGateway.open(agent.config, agent.kernel, attacher, routed, hasCniPlugin));
         return new HostBridge(reconciler, attacher, attached, gateway);
-    }
-
-    private DnsService startDns(DnsOptions options) {
-        return agent.parts.add(DnsService.start(
-                options,
-                agent.self,
-                forwarding.mesh(),
-                agent.config.identity().dbPrefix(),
-                () -> forwarding.loop().state().endpoints(),
-                agent.config.ipam().isolation(),
-                agent.shares));
     }
 }

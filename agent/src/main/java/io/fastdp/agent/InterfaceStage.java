@@ -45,7 +45,7 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
         FeatureContext.Platform platform =
                 agent.features.startOnPlatform(new AgentNode(agent, core, api), agent.extension.platform());
         AttachmentService attachments = attachments(hooks(platform));
-        Optional<DockerIntegration> docker = startDocker(attachments);
+        Optional<DockerIntegration> docker = startDocker(attachments, platform);
         Optional<RunningAgent.Cni> cni = startCni(attachments);
         return new RunningAgent(core, attachments, docker, cni, agent.features, status(), this::leave);
     }
@@ -70,14 +70,15 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
                 hooks);
     }
 
-    private Optional<DockerIntegration> startDocker(AttachmentService attachments) throws IOException {
+    private Optional<DockerIntegration> startDocker(AttachmentService attachments, FeatureContext.Platform platform)
+            throws IOException {
         if (agent.config.docker().isEmpty()) {
             return Optional.empty();
         }
         HostServices host = core.host();
         Runnable onDockerStart = () -> host.firewall().ifPresent(HostRulesReconciler::changed);
         return Optional.of(agent.parts.add(
-                DockerIntegration.start(agent.config, attachments, host.executor(), host.names(), onDockerStart)));
+                DockerIntegration.start(agent.config, attachments, host.executor(), platform, onDockerStart)));
     }
 
     private Optional<RunningAgent.Cni> startCni(AttachmentService attachments) throws IOException {

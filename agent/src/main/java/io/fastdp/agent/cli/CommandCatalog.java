@@ -46,21 +46,32 @@ final class CommandCatalog {
                 group("About this program", NodeHelp.PROGRAM));
     }
 
-    /** Inserts the features' commands before the built-in ones that they name. */
+    /** Inserts the features' commands next to the built-in ones that they name. */
     private static Group group(String title, List<CommandHelp> builtIn) {
         List<FeatureCommands.Listed> added = Features.commandHelp();
         List<CommandHelp> commands = new ArrayList<>();
         for (CommandHelp command : builtIn) {
-            added.stream()
-                    .filter(each -> each.before().equals(command.command()))
-                    .forEach(each -> commands.add(each.help()));
+            int position = commands.size();
             commands.add(command);
+            for (FeatureCommands.Listed each : added) {
+                if (each.neighbour().equals(command.command())) {
+                    commands.add(each.isAfter() ? commands.size() : position++, each.help());
+                }
+            }
         }
         return new Group(title, commands);
     }
 
     static List<CommandHelp> commands() {
         return groups().stream().flatMap(group -> group.commands().stream()).toList();
+    }
+
+    /** Whether {@code -h} is an option with a value in this command, as in Weave Net's commands that register a name. */
+    static boolean takesName(String command) {
+        return commands().stream()
+                .filter(each -> each.name().equals(command))
+                .flatMap(each -> each.command().options().stream())
+                .anyMatch(option -> option.spellings().contains("-h"));
     }
 
     /** The text of {@code fastdp help}. */

@@ -47,4 +47,9 @@ record CommandContext(Console console, Map<String, String> environment) implemen
     public ContainerDirectory containersOfNetwork() throws IOException {
         return new ContainerDirectoryFactory(agent(), environment).ofNetwork();
     }
+
+    @Override
+    public String dockerId(String container) throws IOException {
+        return new ContainerDirectoryFactory(agent(), environment).dockerId(container);
+    }
 }

@@ -8,7 +8,6 @@ import io.fastdp.agent.cli.container.AttachCommands;
 import io.fastdp.agent.cli.container.AttachedInterfaces;
 import io.fastdp.agent.cli.container.BridgeInfoCommands;
 import io.fastdp.agent.cli.container.ContainerDirectoryFactory;
-import io.fastdp.agent.cli.container.DnsCommands;
 import io.fastdp.agent.cli.container.IpCommand;
 import io.fastdp.agent.cli.container.PsCommand;
 import io.fastdp.agent.cli.datapath.DatapathCommand;
@@ -117,10 +116,8 @@ public final class Main {
             console.err().println(UnknownCommands.message(command));
             return Console.FAILED;
         }
-        // As in Weave Net, -h followed by a name registers that name in DNS.
-        boolean named = rest.contains("-h")
-                && rest.indexOf("-h") + 1 < rest.size()
-                && Command.named(command).filter(Main::takesDnsName).isPresent();
+        boolean named =
+                rest.contains("-h") && rest.indexOf("-h") + 1 < rest.size() && CommandCatalog.takesName(command);
         boolean asksForHelp = rest.contains("--help") || (rest.contains("-h") && !named);
         if (asksForHelp || List.of("--help", "-h").contains(command)) {
             console.out().print(CommandCatalog.help(command).orElseGet(CommandCatalog::overview));
@@ -134,10 +131,6 @@ public final class Main {
         } catch (IOException e) {
             return console.failed(String.valueOf(e.getMessage()));
         }
-    }
-
-    private static boolean takesDnsName(Command command) {
-        return command.options().contains(Option.DNS_NAME) || command.options().contains(Option.EXPOSED_NAME);
     }
 
     private int launch(List<String> arguments) {
@@ -206,8 +199,6 @@ public final class Main {
             case HIDE -> attachments().hide(arguments);
             case ATTACH_BRIDGE -> new AttachBridgeCommand(client(), console).attach(arguments, environment);
             case DETACH_BRIDGE -> new AttachBridgeCommand(client(), console).detach(arguments, environment);
-            case DNS_ADD, DNS_REMOVE, DNS_LOOKUP, DNS_ARGS ->
-                new DnsCommands(client(), environment, console).run(command, arguments);
             case IP -> new IpCommand(addresses(), console).run(arguments);
             case PS ->
                 new PsCommand(addresses(), AttachedInterfaces.ofHost(), names().ofNode(), console).run(arguments);
@@ -387,7 +378,7 @@ public final class Main {
     }
 
     private AttachCommands attachments() throws IOException {
-        return new AttachCommands(client(), names().ofNode(), console);
+        return new AttachCommands(new CommandContext(console, environment));
     }
 
     private ContainerDirectoryFactory names() throws IOException {

@@ -3,7 +3,6 @@ package io.fastdp.agent.components;
 import io.fastdp.controller.attach.AttachExecutor;
 import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.dns.DnsService;
 import io.fastdp.firewall.HostRulesReconciler;
 import java.util.Optional;
 
@@ -12,7 +11,6 @@ import java.util.Optional;
  *
  * @param firewall empty with {@code --host-rules off}
  * @param executor makes the kernel changes that attach containers and other Linux bridges to the agent's bridge
- * @param names the DNS server; empty if it is off
  * @param hooks the hooks that every attachment has, whatever the platform and the features
  */
 public record HostServices(
@@ -20,5 +18,4 @@ public record HostServices(
         Optional<HostRulesReconciler> firewall,
         AttachExecutor executor,
         PeerRpc rpc,
-        Optional<DnsService> names,
         AttachmentHooks hooks) {}

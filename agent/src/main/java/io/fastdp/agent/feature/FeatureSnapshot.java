@@ -47,6 +47,10 @@ public record FeatureSnapshot<S>(Feature<?, S> feature, S snapshot, AgentStatus 
         return all(status).stream().map(FeatureSnapshot::report).reduce(Sections.NONE, Sections::and);
     }
 
+    public static Sections sectionsWithoutTables(AgentStatus status) {
+        return all(status).stream().map(FeatureSnapshot::reportWithoutTables).reduce(Sections.NONE, Sections::and);
+    }
+
     /** Returns the members that the features add to {@code GET /ip}. */
     public static ObjectNode addressListing(AgentStatus status) {
         ObjectNode members = Json.object();
@@ -99,6 +103,10 @@ public record FeatureSnapshot<S>(Feature<?, S> feature, S snapshot, AgentStatus 
 
     private Sections report() {
         return feature.report(snapshot, status.router());
+    }
+
+    private Sections reportWithoutTables() {
+        return feature.reportWithoutTables(snapshot, status.router());
     }
 
     private Map<String, Object> addressListing() {

@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import io.fastdp.controller.config.FeatureSettings;
 import io.fastdp.diagnostics.trace.DirectRouteSource;
 import io.fastdp.direct.status.DirectRoutingFeature;
+import io.fastdp.dns.feature.DnsFeature;
 import io.fastdp.ebpf.CacheFeature;
 import io.fastdp.feature.Feature;
 import io.fastdp.feature.FeatureCommands;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 public final class Features {
     /** In the order of their start and of their status lines. They are removed in the reverse order. */
     public static final ImmutableList<Feature<?, ?>> ALL = ImmutableList.of(
+            new DnsFeature(),
             new PolicyFeature(new RecordedConnections()),
             new DirectRoutingFeature(),
             new CacheFeature(),
@@ -124,6 +126,15 @@ public final class Features {
             }
         }
         return OptionalInt.empty();
+    }
+
+    /** Stops the standby processes of an earlier agent that an agent with these settings does not need. */
+    public static void dismissUnneededStandby(FeatureSettings settings) {
+        ALL.stream().filter(feature -> !needsStandby(feature, settings)).forEach(Feature::dismissStandby);
+    }
+
+    private static <C extends Record> boolean needsStandby(Feature<C, ?> feature, FeatureSettings settings) {
+        return feature.needsStandby(settings.get(feature.declaration().settings()));
     }
 
     /** Removes the kernel state of all features. No agent may be running. */

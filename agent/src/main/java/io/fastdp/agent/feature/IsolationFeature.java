@@ -161,7 +161,10 @@ final class IsolationFeature implements Feature<IsolatedSubnets, IsolationReport
             String name = container
                     .pod()
                     .map(PodRef::toString)
-                    .or(() -> node.host().nameOf(address.address()).map(CharMatcher.is('.')::trimTrailingFrom))
+                    .or(() -> node.host()
+                            .names()
+                            .flatMap(names -> names.nameOf(address.address()))
+                            .map(CharMatcher.is('.')::trimTrailingFrom))
                     .or(container::identifier)
                     .orElse(container.hostLink());
             return LogMessageFormatter.singleLine(name) + " ("

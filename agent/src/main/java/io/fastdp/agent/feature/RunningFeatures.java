@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.MoreCollectors;
 import com.google.common.collect.Sets;
+import io.fastdp.feature.ContainerNames;
 import io.fastdp.feature.Feature;
 import io.fastdp.feature.FeatureContext;
 import io.fastdp.feature.Node;
@@ -64,6 +65,10 @@ public final class RunningFeatures {
                 Sets.filter(startups.keySet(), started::containsKey),
                 feature -> Objects.requireNonNull(started.get(feature)));
         onRoutesChanged(); // The routes may have changed while the features were starting.
+    }
+
+    public Optional<ContainerNames> names() {
+        return startups().stream().flatMap(each -> each.names().stream()).findFirst();
     }
 
     public boolean allowsMulticast() {

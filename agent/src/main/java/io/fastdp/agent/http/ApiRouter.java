@@ -105,11 +105,6 @@ final class ApiRouter {
         if (surface.offersControl() && ControlHandler.handles(path)) {
             return actions.answer(request);
         }
-        if (surface.offersControl() && DnsHandler.handles(path)) {
-            return agent.names()
-                    .map(names -> DnsHandler.answer(names, request))
-                    .orElseGet(() -> completedFuture(ApiResponse.error(404, UnavailableFeatureMessages.NAMES)));
-        }
         if (surface.offersControl() && path.equals(PeerRpcHandler.PATH)) {
             return PeerRpcHandler.answer(agent, request);
         }
@@ -162,21 +157,9 @@ final class ApiRouter {
             case "/status/ipam" ->
                 agent.status().host().ipam().isPresent()
                         ? page(request, StatusText::ipam)
-                        : readOnly(request, ApiRouter::serviceDisabled);
-
-            case "/status/dns" ->
-                readOnly(
-                        request,
-                        () -> agent.names()
-                                .map(names -> ApiResponse.ok(DnsHandler.text(names.status())))
-                                .orElseGet(ApiRouter::serviceDisabled));
+                        : readOnly(request, ApiResponse::serviceDisabled);
             default -> completedFuture(ApiResponse.notFound());
         };
-    }
-
-    /** Weave Net's response for the status page of a disabled service. */
-    private static ApiResponse serviceDisabled() {
-        return ApiResponse.error(500, "error during template execution");
     }
 
     private CompletionStage<ApiResponse> page(ApiRequest request, Function<AgentStatus, String> text) {

@@ -140,12 +140,7 @@ final class ControlHandler {
 
     private CompletionStage<Void> removeExposedNames(Cidr address) {
         return agent.names()
-                .map(names -> {
-                    names.table()
-                            .remove(each -> each.container().equals(AttachmentService.EXPOSED)
-                                    && each.address().equals(address.address()));
-                    return names.flush();
-                })
+                .map(names -> names.remove(AttachmentService.EXPOSED, address.address()))
                 .orElseGet(() -> completedFuture(null));
     }
 

@@ -82,7 +82,6 @@ final class MetricsPage {
                 "fastdp_task_failures",
                 "Failures of the features' background tasks.",
                 Metrics.by("task", status.features().failures())));
-        status.names().ifPresent(names -> page.gauge("weave_dns_entries", "Number of DNS entries.", names.own()));
         page.process(process);
         return page.print();
     }

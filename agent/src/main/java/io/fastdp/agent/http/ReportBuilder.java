@@ -22,7 +22,7 @@ final class ReportBuilder {
         return of(status, status.router(), true);
     }
 
-    /** Omits the DNS entries and the router's large tables, except for the given MAC addresses. */
+    /** Omits the large tables of the features and of the router, except for the given MAC addresses. */
     static AgentReport withoutTables(AgentStatus status, List<String> macs) {
         return of(status, status.router().withoutTables(macs), false);
     }
@@ -40,9 +40,8 @@ final class ReportBuilder {
                 host.ipam().map(IpamFormatter::report),
                 host.ipv6(),
                 host.formerIpv6(),
-                FeatureSnapshot.sections(status),
+                tables ? FeatureSnapshot.sections(status) : FeatureSnapshot.sectionsWithoutTables(status),
                 host.restrictsApi() ? Optional.of(true) : Optional.empty(),
-                status.names().map(names -> DnsHandler.report(names, tables)),
                 Optional.of(status.parts()),
                 Optional.of(problems),
                 Optional.of(status.dataPath()).filter(DataPathReport::isChosen),

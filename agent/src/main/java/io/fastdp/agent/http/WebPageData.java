@@ -11,6 +11,7 @@ import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.docker.DockerStatus;
+import io.fastdp.docker.WebPageNetworks;
 import io.fastdp.ipam.AllocatorStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,7 +50,10 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
         status.host().ipam().ifPresent(ipam -> all.putPOJO("addresses", addresses(ipam)));
 
         status.feature(DockerStatus.class)
-                .ifPresent(docker -> all.putPOJO("networks", new WebPageNetworks(status, docker).all()));
+                .ifPresent(docker -> all.putPOJO(
+                        "networks",
+                        WebPageNetworks.of(docker, status.features().snapshots(), status.router())
+                                .all()));
         return all;
     }
 

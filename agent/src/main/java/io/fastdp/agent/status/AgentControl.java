@@ -4,7 +4,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.membership.Members;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.dns.DnsService;
+import io.fastdp.feature.ContainerNames;
 import io.fastdp.feature.Feature;
 import io.fastdp.ipam.service.AddressControl;
 import java.net.InetAddress;
@@ -34,8 +34,8 @@ public interface AgentControl {
         return attachments().flatMap(AttachmentService::addresses);
     }
 
-    /** The name server, if it is on. */
-    default Optional<DnsService> names() {
+    /** The names of the containers, if the agent serves any. */
+    default Optional<ContainerNames> names() {
         return Optional.empty();
     }
 

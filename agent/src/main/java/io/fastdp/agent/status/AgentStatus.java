@@ -6,7 +6,6 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.RouterReport;
-import io.fastdp.dns.DnsStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.netlink.route.IpPrefix;
@@ -22,7 +21,6 @@ import java.util.stream.Stream;
  * @param version the version of this program, without a leading {@code v}
  * @param parts the names of the agent's bridge and datapath, and the path prefix of its state files
  * @param router this node's view of the mesh: its peers, routes and connections
- * @param names the state of the DNS server, if it is on
  */
 public record AgentStatus(
         String version,
@@ -31,8 +29,7 @@ public record AgentStatus(
         RouterReport router,
         DataPathReport dataPath,
         Host host,
-        Features features,
-        Optional<DnsStatus> names) {
+        Features features) {
 
     /**
      * What is wrong with the agent.
@@ -92,12 +89,11 @@ public record AgentStatus(
                 RouterReport.EMPTY,
                 new DataPathReport(DataPathReport.Type.UNKNOWN, List.of()),
                 new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), false),
-                new Features(List.of(), Map.of()),
-                Optional.empty());
+                new Features(List.of(), Map.of()));
     }
 
     public AgentStatus with(Health other) {
-        return new AgentStatus(version, parts, other, router, dataPath, host, features, names);
+        return new AgentStatus(version, parts, other, router, dataPath, host, features);
     }
 
     /** If this is false, the status pages answer 503. */

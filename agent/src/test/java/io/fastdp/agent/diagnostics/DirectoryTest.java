@@ -13,7 +13,6 @@ import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.DockerContainers;
 import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
-import io.fastdp.dns.DomainNames;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -77,7 +76,7 @@ class DirectoryTest {
         server.start();
         directory = new ContainerDirectory(
                 new DockerContainers(DockerRuntime.at(Optional.of(socket))),
-                new AgentNameLookup(DirectoryTest::page, DomainNames::qualified),
+                new AgentNameLookup(DirectoryTest::page),
                 name -> LookupRpcHandler.KIND
                         .readResponse(JsonField.root(
                                 name.equals("far")

@@ -65,8 +65,7 @@ public final class CapturedReport {
                         report.router(),
                         new DataPathReport(DataPathReport.Type.OPENVSWITCH, List.of()),
                         ready.host(),
-                        ready.features(),
-                        ready.names()))
+                        ready.features()))
                 .peers(counted)
                 .build();
     }

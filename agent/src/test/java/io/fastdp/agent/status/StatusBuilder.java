@@ -10,7 +10,6 @@ import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
 import io.fastdp.diagnostics.report.RouterReport.MacOwner;
-import io.fastdp.dns.DnsStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
@@ -30,7 +29,6 @@ public final class StatusBuilder {
     private Optional<RulesStatus> rules;
     private final Map<Class<?>, Object> features = new HashMap<>();
     private Map<String, Long> failures = Map.of();
-    private Optional<DnsStatus> names;
     private Optional<RouterReport.PodMtu> podMtu;
     private AgentStatus.Health health;
     private DataPathReport dataPath;
@@ -49,7 +47,6 @@ public final class StatusBuilder {
         ipv6 = base.host().ipv6();
         rules = base.host().rules();
         base.features().snapshots().forEach(this::with);
-        names = base.names();
         podMtu = base.router().podMtu();
         health = base.health();
         dataPath = base.dataPath();
@@ -100,11 +97,6 @@ public final class StatusBuilder {
 
     public StatusBuilder failures(Map<String, Long> value) {
         failures = value;
-        return this;
-    }
-
-    public StatusBuilder with(DnsStatus value) {
-        names = Optional.of(value);
         return this;
     }
 
@@ -188,8 +180,7 @@ public final class StatusBuilder {
                 router,
                 dataPath,
                 new AgentStatus.Host(base.host().role(), ipam, ipv6, base.host().formerIpv6(), rules, false),
-                new AgentStatus.Features(List.copyOf(features.values()), failures),
-                names);
+                new AgentStatus.Features(List.copyOf(features.values()), failures));
     }
 
     public static PeerReport peer(String name, String nickName, List<PeerReport.Link> links) {

@@ -9,6 +9,7 @@ import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.text.DomainNames;
 import io.fastdp.diagnostics.report.PolicyExplanation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -32,7 +32,6 @@ public final class AgentNameLookup {
     private static final int NOT_FOUND = 404;
 
     private final HttpApi agent;
-    private final BinaryOperator<String> qualify;
     private final Supplier<List<Entry>> entries = Suppliers.memoize(this::readEntries);
     private final Set<String> errors = new LinkedHashSet<>();
 
@@ -52,15 +51,13 @@ public final class AgentNameLookup {
     /** A pod as the API server describes it. */
     record Pod(String name, String node, List<InetAddress> addresses) {}
 
-    /** @param qualify completes a name with the domain, as the DNS server does, and ends it with a dot */
-    public AgentNameLookup(HttpApi agent, BinaryOperator<String> qualify) {
+    public AgentNameLookup(HttpApi agent) {
         this.agent = agent;
-        this.qualify = qualify;
     }
 
     /** A lookup that finds nothing and contacts no agent. */
     static AgentNameLookup none() {
-        return new AgentNameLookup(page -> new HttpReply(NOT_FOUND, ""), (name, domain) -> name);
+        return new AgentNameLookup(page -> new HttpReply(NOT_FOUND, ""));
     }
 
     /** The errors that requests to the agent ended with, one line each. */
@@ -75,8 +72,8 @@ public final class AgentNameLookup {
     /** The entries of a name, with or without the domain. */
     List<Entry> entries(String name) {
         Optional<String> domain = entries().isEmpty() ? Optional.empty() : read("/domain", "");
-        String wanted =
-                domain.map(it -> Ascii.toLowerCase(qualify.apply(name, it))).orElse("");
+        String wanted = domain.map(it -> Ascii.toLowerCase(DomainNames.qualified(name, it)))
+                .orElse("");
         return entries().stream().filter(each -> each.name().equals(wanted)).toList();
     }
 

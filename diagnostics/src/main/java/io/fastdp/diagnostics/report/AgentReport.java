@@ -5,12 +5,10 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.google.common.collect.Lists;
 import io.fastdp.base.json.JsonCode;
 import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
-import io.fastdp.base.json.JsonWriter.NullIfEmpty;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.bridge.HostResourceNames;
@@ -48,7 +46,6 @@ public record AgentReport(
         @JsonProperty("FormerIPv6") @JsonInclude(NON_EMPTY) List<IpPrefix> formerIpv6,
         @JsonUnwrapped Sections features,
         @JsonProperty("RestrictedAPI") Optional<Boolean> restrictedApi,
-        @JsonProperty("DNS") Optional<Dns> dns,
         Optional<HostResourceNames> host,
         Optional<List<Problem>> problems,
         Optional<DataPathReport> dataPath,
@@ -63,22 +60,6 @@ public record AgentReport(
             implements Capitalized {
         public static final VersionCheck DISABLED = new VersionCheck(false, false, "", NO_TIME);
     }
-
-    /** The DNS server. Its address is blank until it listens. */
-    public record Dns(
-            @JsonLenient String domain,
-            @JsonSerialize(using = NullIfEmpty.class) List<String> upstream,
-            String address,
-            @JsonProperty("TTL") @JsonLenient int ttl,
-
-            @JsonSerialize(using = NullIfEmpty.class) @JsonLenient
-            List<DnsEntry> entries)
-            implements Capitalized {}
-
-    /** A name that the peer {@code origin} has registered. */
-    public record DnsEntry(
-            String hostname, String origin, String containerID, String address, long version, long tombstone)
-            implements Capitalized {}
 
     /**
      * Returns a feature's section; empty if the feature is off.
@@ -113,9 +94,13 @@ public record AgentReport(
         return section(IsolationReport.SECTION);
     }
 
+    public Optional<DnsReport> dns() {
+        return section(DnsReport.SECTION);
+    }
+
     /** The {@code host:port} of the DNS server, if it listens. */
     public Optional<String> dnsAddress() {
-        return dns.map(Dns::address).filter(address -> !address.isEmpty());
+        return dns().map(DnsReport::address).filter(address -> !address.isEmpty());
     }
 
     public IsolatedSubnets isolatedSubnets() {

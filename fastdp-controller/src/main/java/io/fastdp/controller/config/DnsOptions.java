@@ -26,4 +26,7 @@ public record DnsOptions(
         Duration fallbackTimeout,
         Path resolvConf) {
     public static final int DNS_PORT = 53;
+
+    /** @param server empty if the DNS server is off */
+    public record Settings(Optional<DnsOptions> server) {}
 }

@@ -68,6 +68,14 @@ public interface Feature<C extends Record, S> extends FeatureStatus<S> {
     /** Exercises the code that a simulated agent does not reach, so that the class data archive includes it. */
     default void train() throws IOException {}
 
+    /** Stops the processes that serve in the feature's place while no agent runs on this host. */
+    default void dismissStandby() {}
+
+    /** Whether a feature with these settings needs those processes. */
+    default boolean needsStandby(C settings) {
+        return false;
+    }
+
     /** Removes the feature's kernel state that is in no registered nftables table, and names it for the operator. */
     default List<String> remove(NetlinkKernel kernel) throws IOException {
         return List.of();
@@ -91,6 +99,11 @@ public interface Feature<C extends Record, S> extends FeatureStatus<S> {
     interface Startup<S> {
         /** Present if this feature is the agent's packet cache, even if it is off. */
         default Optional<PacketCache> cache() {
+            return Optional.empty();
+        }
+
+        /** Present if this feature serves the containers' names, from the time that it has been prepared. */
+        default Optional<ContainerNames> names() {
             return Optional.empty();
         }
 

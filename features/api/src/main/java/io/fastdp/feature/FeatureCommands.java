@@ -31,10 +31,21 @@ public interface FeatureCommands {
 
         /** Like {@link #containersOfNode}, but asks the other nodes as a last resort. */
         ContainerDirectory containersOfNetwork() throws IOException;
+
+        /** Returns a container's full Docker id; the argument itself if Docker is absent or does not know it. */
+        String dockerId(String container) throws IOException;
     }
 
-    /** A command of the feature's own, which the help lists before a built-in one. */
-    record Listed(Command before, CommandHelp help) {}
+    /** A command of the feature's own, which the help lists next to a built-in one. */
+    record Listed(Command neighbour, boolean isAfter, CommandHelp help) {
+        public static Listed before(Command next, CommandHelp help) {
+            return new Listed(next, false, help);
+        }
+
+        public static Listed after(Command previous, CommandHelp help) {
+            return new Listed(previous, true, help);
+        }
+    }
 
     default List<Listed> help() {
         return List.of();

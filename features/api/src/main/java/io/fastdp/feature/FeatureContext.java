@@ -3,6 +3,7 @@ package io.fastdp.feature;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.shares.ExceededShares;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
@@ -26,6 +27,7 @@ public record FeatureContext(
         NetlinkKernel kernel,
         Supplier<Duration> clock,
         OpenProblems problems,
+        ExceededShares shares,
         ContainerRuntime containers,
         Closer parts) {
     /**

@@ -29,7 +29,7 @@ public interface FeatureStatus<S> {
         public static final ConnectionNote NONE = new ConnectionNote("", Map.of());
     }
 
-    /** The text of the feature's line in {@code fastdp status}. */
+    /** The text of the feature's line in {@code fastdp status}. A service may leave it empty. */
     String summary(S snapshot, RouterReport router);
 
     /** The further lines by label, if {@code fastdp status} shows the feature as a service with a section of its own. */
@@ -54,6 +54,11 @@ public interface FeatureStatus<S> {
     /** The feature's section of {@code /report}. */
     default Sections report(S snapshot, RouterReport router) {
         return Sections.NONE;
+    }
+
+    /** That section for a client that has no use for tables which grow with the network. */
+    default Sections reportWithoutTables(S snapshot, RouterReport router) {
+        return report(snapshot, router);
     }
 
     /** The members that the feature adds to the web page's data. */

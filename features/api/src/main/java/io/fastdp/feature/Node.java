@@ -19,9 +19,7 @@ import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The parts of an agent that its features may use. They forward frames, but serve no attachment requests yet. */
@@ -84,11 +82,8 @@ public interface Node {
         /** Restarts the agent if that controller has come or gone, and the data path must change for it. */
         void onPolicyControllerChanged();
 
-        /** Returns the DNS name of a container's address, if the agent serves names. */
-        Optional<String> nameOf(Inet4Address address);
-
-        /** Gives addresses names below the agent's domain, in place of those of the previous call. */
-        void reserveNames(Map<Inet4Address, String> names);
+        /** Returns empty if the agent serves no names. */
+        Optional<ContainerNames> names();
     }
 
     Network network();

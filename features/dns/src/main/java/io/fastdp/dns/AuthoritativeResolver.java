@@ -2,6 +2,7 @@ package io.fastdp.dns;
 
 import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.text.DomainNames;
 import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;

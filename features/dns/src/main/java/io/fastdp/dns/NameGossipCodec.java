@@ -2,6 +2,7 @@ package io.fastdp.dns;
 
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.text.DomainNames;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.GobReader;
 import io.fastdp.mesh.wire.GobSlot;

@@ -6,6 +6,7 @@ import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.text.DomainNames;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;

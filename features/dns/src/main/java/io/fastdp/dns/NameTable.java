@@ -3,6 +3,7 @@ package io.fastdp.dns;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
+import io.fastdp.base.text.DomainNames;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.gossip.Gossiper;
 import io.fastdp.mesh.peer.PeerName;

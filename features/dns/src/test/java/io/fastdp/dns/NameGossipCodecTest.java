@@ -3,6 +3,7 @@ package io.fastdp.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.JsonField;
+import io.fastdp.base.text.DomainNames;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.ProtocolException;

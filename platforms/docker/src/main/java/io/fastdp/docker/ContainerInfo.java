@@ -2,8 +2,8 @@ package io.fastdp.docker;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonRecord.Capitalized;
+import io.fastdp.base.text.DomainNames;
 import io.fastdp.controller.attach.RequestedAddress;
-import io.fastdp.dns.DomainNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

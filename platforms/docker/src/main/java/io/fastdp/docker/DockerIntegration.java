@@ -13,6 +13,7 @@ import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.dns.DnsService;
+import io.fastdp.feature.FeatureContext;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.peer.PeerName;
@@ -121,9 +122,10 @@ public final class DockerIntegration implements Closeable {
             LaunchConfig config,
             AttachmentService attachments,
             AttachExecutor attachExecutor,
-            Optional<DnsService> names,
+            FeatureContext.Platform platform,
             Runnable onDockerChange)
             throws IOException {
+        Optional<DnsService> names = platform.service(DnsService.class);
         DockerIntegration host = new DockerIntegration(config, attachments, attachExecutor, names, onDockerChange);
         if (host.options.plugin()) {
             ServerSocketChannel server = LocalSocket.open(CALLS, "--plugin");

@@ -120,9 +120,8 @@ class ArchitectureTest {
                 .check(PROGRAM);
     }
 
-    /** DNS is no {@code Feature}, because the Docker plugin and the host's firewall rules depend on it. */
     @ParameterizedTest
-    @ValueSource(strings = {"direct", "ebpf", "fixed", "flows", "guard", "guests", "multicast", "nat", "policy"})
+    @ValueSource(strings = {"direct", "dns", "ebpf", "fixed", "flows", "guard", "guests", "multicast", "nat", "policy"})
     void onlyTheListOfFeaturesNamesAFeature(String feature) {
         assertThat(PROGRAM.containPackage("io.fastdp." + feature)).isTrue();
         noClasses()

@@ -240,9 +240,13 @@ public final class ClusterOnPage implements StubAgent {
                                         List.of(new IsolationReport(List.of(new IsolationReport.Network(
                                                 "10.32.1.0/24", List.of("<b>web"), List.of("db")))));
                                     case DOCKER ->
-                                        List.of(new DockerStatus(List.of(
-                                                new DockerStatus.Network("all", Cidr.parse("10.32.0.0/12"), false),
-                                                new DockerStatus.Network("shop", Cidr.parse("10.32.1.0/24"), true))));
+                                        List.of(
+                                                dnsStatus(),
+                                                new DockerStatus(List.of(
+                                                        new DockerStatus.Network(
+                                                                "all", Cidr.parse("10.32.0.0/12"), false),
+                                                        new DockerStatus.Network(
+                                                                "shop", Cidr.parse("10.32.1.0/24"), true))));
                                     case SNOOPING -> List.of(snooping());
                                     case NAT_TRAVERSAL ->
                                         List.of(new NatStatus(
@@ -251,8 +255,7 @@ public final class ClusterOnPage implements StubAgent {
                                     default -> List.of();
                                 },
                                 Map.of())
-                        .with(Optional.of(enforced())),
-                Optional.of(dnsStatus()).filter(any -> feature == Feature.DOCKER));
+                        .with(Optional.of(enforced())));
     }
 
     private static DnsStatus dnsStatus() {

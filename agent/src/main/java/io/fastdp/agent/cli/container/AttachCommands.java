@@ -3,12 +3,14 @@ package io.fastdp.agent.cli.container;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.report.AllocatedAddresses;
+import io.fastdp.feature.FeatureCommands;
 import io.fastdp.feature.cli.Arguments;
 import io.fastdp.feature.cli.Command;
 import io.fastdp.feature.cli.Console;
@@ -29,17 +31,19 @@ import java.util.Optional;
  * the network, or remove its addresses and release them to the allocator. Used once.
  */
 public final class AttachCommands {
+    private final FeatureCommands.Context context;
     private final AgentClient agent;
     private final IpamApiClient addresses;
     private final ContainerDirectory directory;
     private final Console console;
     private final ResponsePrinter answers;
 
-    public AttachCommands(AgentClient agent, ContainerDirectory directory, Console console) {
-        this.directory = directory;
-        this.agent = agent;
+    public AttachCommands(FeatureCommands.Context context) throws IOException {
+        this.context = context;
+        this.directory = context.containersOfNode();
+        this.agent = context.agent();
+        this.console = context.console();
         this.addresses = new IpamApiClient(agent, console);
-        this.console = console;
         this.answers = new ResponsePrinter(console);
     }
 
@@ -84,8 +88,10 @@ public final class AttachCommands {
                     .map(each -> Ipv6Range.ipv4Of(InetAddresses.forString(each)).getHostAddress())
                     .distinct()
                     .toList();
-            DnsCommands.change(agent, "PUT", AttachmentService.EXPOSED, ipv4, Optional.of(name));
-        } catch (IOException e) {
+            List<String> arguments = new ArrayList<>(ipv4);
+            arguments.addAll(List.of(AttachmentService.EXPOSED, "-h", name));
+            Features.run("dns-add", arguments, context);
+        } catch (IOException | UsageException e) {
             console.err().println(name + " is not registered: " + e.getMessage());
         }
     }

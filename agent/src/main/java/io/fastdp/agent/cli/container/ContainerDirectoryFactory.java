@@ -10,12 +10,14 @@ import io.fastdp.diagnostics.lookup.DockerContainers;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcReply;
-import io.fastdp.dns.DomainNames;
+import io.fastdp.docker.ContainerInfo;
+import io.fastdp.docker.DockerApi;
 import io.fastdp.feature.client.AgentClient;
 import io.fastdp.feature.client.AgentTimeoutException;
 import io.fastdp.feature.client.PeerRpcClient;
 import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +37,17 @@ public record ContainerDirectoryFactory(AgentClient agent, Map<String, String> e
         return DockerOptions.socket(environment.getOrDefault("DOCKER_HOST", LaunchFlag.DOCKER_API.defaultValue()));
     }
 
+    /** The container's full Docker id; the argument itself if Docker is absent or does not know it. */
+    public String dockerId(String container) throws IOException {
+        Optional<Path> socket = dockerSocket().filter(Files::exists);
+        return socket.isEmpty()
+                ? container
+                : new DockerApi(socket.get())
+                        .container(container)
+                        .map(ContainerInfo::id)
+                        .orElse(container);
+    }
+
     /** A directory for commands about containers on this node. */
     public ContainerDirectory ofNode() {
         return directory(ContainerDirectory.Peers.NONE);
@@ -48,7 +61,7 @@ public record ContainerDirectoryFactory(AgentClient agent, Map<String, String> e
     private ContainerDirectory directory(ContainerDirectory.Peers peers) {
         return new ContainerDirectory(
                 new DockerContainers(DockerRuntime.at(dockerSocket())),
-                new AgentNameLookup(page -> agent.getJson(page, TIMEOUT), DomainNames::qualified),
+                new AgentNameLookup(page -> agent.getJson(page, TIMEOUT)),
                 peers);
     }
 

@@ -1,4 +1,4 @@
-/** The commands that attach containers to the network and manage their addresses and DNS names. */
+/** The commands that attach containers to the network and manage their addresses. */
 @NullMarked
 package io.fastdp.agent.cli.container;
 

@@ -7,7 +7,7 @@ import io.fastdp.feature.cli.CommandHelp;
 import io.fastdp.feature.cli.Option;
 import java.util.List;
 
-/** The help texts of the {@code fastdp} commands that manage addresses and DNS names. */
+/** The help texts of the {@code fastdp} commands that manage addresses. */
 public final class AddressHelp {
     public static final List<CommandHelp> COMMANDS = CommandHelp.listOf(
             describe(Command.IP, "SUBCOMMAND", "allocate, claim, lookup, free or list IPs")
@@ -56,43 +56,7 @@ public final class AddressHelp {
                     .argument("PEER", """
                             The peer name or nickname of the lost node, as `fastdp status ipam` shows them.""")
                     .allocationExits()
-                    .example("fastdp rmpeer --gone node-c"),
-            describe(Command.DNS_ADD, "CONTAINER " + Option.DNS_NAME + " NAME", "add a DNS name")
-                    .text("""
-                            Adds a name to fastdp's DNS, so that containers on all nodes can resolve it. Give a
-                            container, addresses, or both.""")
-                    .text("""
-                            A name that you add for a container does not come back when the container restarts. For a
-                            lasting name, create the container with Docker's `--network-alias` or `--hostname`. Or give
-                            it a fixed address, and add the name for that address without naming the container.""")
-                    .text("Related commands are `fastdp dns-remove`, `fastdp dns-lookup` and `fastdp dns-args`.")
-                    .argument("ADDRESS", """
-                            An IPv4 address that the name resolves to. Default: the addresses that the container
-                            already has in DNS.""")
-                    .argument("CONTAINER", """
-                            The name or id of a Docker container. The DNS name is removed when that container
-                            stops.""")
-                    .example("fastdp dns-add web -h shop")
-                    .example("fastdp dns-add 192.0.2.50 -h db.weave.local"),
-            describe(Command.DNS_REMOVE, "CONTAINER [" + Option.DNS_NAME + " NAME]", "remove DNS names")
-                    .text("""
-                            Removes names from fastdp's DNS. Run it on the node where the names were added, and give
-                            the same container or addresses as you gave to `fastdp dns-add`. Without `-h`, all names of
-                            the addresses are removed.""")
-                    .argument("ADDRESS", """
-                            An IPv4 address whose names are removed. Default: all addresses that the container has in
-                            DNS.""")
-                    .argument("CONTAINER", "The name or id of a Docker container.")
-                    .example("fastdp dns-remove web -h shop"),
-            describe(Command.DNS_LOOKUP, "NAME", "print the addresses of a DNS name")
-                    .text("Prints the addresses that a name has in fastdp's DNS, one on each line.")
-                    .argument("NAME", "The DNS name, with or without the agent's domain.")
-                    .example("fastdp dns-lookup web"),
-            describe(Command.DNS_ARGS, "", "print the DNS options for docker run")
-                    .text("""
-                            Prints the options `--dns` and `--dns-search` that make a Docker container use fastdp's DNS
-                            server.""")
-                    .example("docker run $(fastdp dns-args) alpine nslookup web"));
+                    .example("fastdp rmpeer --gone node-c"));
 
     private AddressHelp() {}
 }

@@ -96,7 +96,8 @@ public final class FlagValues implements FlagReader {
     }
 
     /** Returns a duration, clamped to the maximum of 292 years. */
-    Duration duration(Flag flag) {
+    @Override
+    public Duration duration(Flag flag) {
         BigDecimal nanos = DURATION_PART
                 .matcher(text(flag))
                 .results()

@@ -5,6 +5,7 @@ import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.config.FeatureSettings;
 import io.fastdp.controller.config.FixedRange;
 import io.fastdp.controller.config.HostHeader;
@@ -17,6 +18,7 @@ import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.controller.config.TunnelRange;
 import io.fastdp.feature.Feature;
+import io.fastdp.feature.flag.DockerFlags;
 import io.fastdp.feature.flag.Flag;
 import io.fastdp.feature.flag.FlagException;
 import io.fastdp.feature.flag.FlagReader;
@@ -83,8 +85,8 @@ public final class LaunchConfigReader {
                 datapath(),
                 listeners(),
                 ipam(features),
-                DockerOptionsReader.names(values, datapath().bridge(), values.subnet(LaunchFlag.IPALLOC_RANGE)),
-                DockerOptionsReader.docker(values),
+                features.get(DnsOptions.Settings.class).server(),
+                DockerFlags.docker(values),
                 features,
                 NetworkFlags.of(values).byName(),
                 log,
@@ -135,13 +137,9 @@ public final class LaunchConfigReader {
         refuse(LaunchFlag.EXPECT_NPC, "network policies do not apply to it");
         refuse(LaunchFlag.NO_BRIDGED_FASTDP, "its isolation from the host needs a Linux bridge");
         refuseIf(
-                DockerOptionsReader.docker(values).isPresent(),
+                DockerFlags.docker(values).isPresent(),
                 "--plugin, --proxy or --docker-api",
                 "Docker support needs the host as gateway and DNS server");
-        refuseIf(
-                DockerOptionsReader.names(values, "", Optional.empty()).isPresent(),
-                "the --dns flags",
-                "its containers cannot reach a DNS server on the host");
     }
 
     private void refuse(Flag flag, String reason) throws FlagException {
@@ -150,7 +148,7 @@ public final class LaunchConfigReader {
 
     private static void refuseIf(boolean isGiven, String flags, String reason) throws FlagException {
         if (isGiven) {
-            throw FlagException.fatal("a secondary network (--secondary) cannot use " + flags + ", because " + reason);
+            throw FlagException.notSecondary(flags, reason);
         }
     }
 
@@ -377,7 +375,7 @@ public final class LaunchConfigReader {
                 lines.add("Flag " + flag.dashed() + " has no effect yet: " + flag.group().reason);
             }
         }
-        DockerOptionsReader.withoutEffect(values).ifPresent(lines::add);
+        DockerFlags.withoutEffect(values).ifPresent(lines::add);
         values.variablesWithoutEffect()
                 .forEach(name -> lines.add("Variable " + name + " has no effect yet: " + LaunchVariable.WHY_UNUSED));
         return lines;

@@ -3,10 +3,11 @@ package io.fastdp.agent.cli.node;
 import io.fastdp.agent.WeaveNetHandBackResult;
 import io.fastdp.agent.cli.kubernetes.CniInstaller;
 import io.fastdp.agent.cli.launch.HostIdentity;
+import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.NetworkTeardown;
-import io.fastdp.dns.StandbyForwarderClient;
+import io.fastdp.feature.Feature;
 import io.fastdp.feature.cli.Arguments;
 import io.fastdp.feature.cli.Command;
 import io.fastdp.feature.cli.Console;
@@ -69,7 +70,7 @@ public final class HandBackCommand {
 
         @Override
         public void freeNameServerPort() {
-            StandbyForwarderClient.dismiss();
+            Features.ALL.forEach(Feature::dismissStandby);
         }
     }
 

@@ -75,7 +75,7 @@ public final class StatusText {
         return page.toString();
     }
 
-    /** The sections on addresses and names, and those of features. */
+    /** The section on addresses, and those of features. */
     private static void services(StringBuilder page, AgentStatus status) {
         status.host().ipam().ifPresent(ipam -> {
             page.append('\n');
@@ -88,19 +88,13 @@ public final class StatusText {
         status.host()
                 .formerIpv6()
                 .forEach(network -> line(page, "FormerRange6", network + ", until its containers are gone"));
-        status.names().ifPresent(names -> {
-            page.append('\n');
-            line(page, "Service", "dns");
-            line(page, "Domain", names.domain());
-            line(page, "Upstream", list(names.upstream()));
-            line(page, "TTL", Integer.toString(names.ttl()));
-            line(page, "Entries", Integer.toString(names.live()));
-        });
         for (FeatureSnapshot<?> feature : FeatureSnapshot.all(status)) {
             if (!feature.serviceLines().isEmpty()) {
                 page.append('\n');
                 line(page, "Service", feature.label());
-                line(page, "Status", feature.summary());
+                if (!feature.summary().isEmpty()) {
+                    line(page, "Status", feature.summary());
+                }
                 feature.serviceLines().forEach((label, text) -> line(page, label, text));
             }
         }
@@ -140,7 +134,7 @@ public final class StatusText {
         StringBuilder page = new StringBuilder();
         RouterReport router = status.router();
         var notes = FeatureSnapshot.connectionNotes(status);
-        Optional<NatReport> nat = FeatureSnapshot.sections(status).get(NatReport.SECTION);
+        Optional<NatReport> nat = FeatureSnapshot.sectionsWithoutTables(status).get(NatReport.SECTION);
         for (ConnectionReport connection : router.connections()) {
             page.append(arrow(connection.outbound()));
             padded(page, connection.address(), ADDRESS_WIDTH);

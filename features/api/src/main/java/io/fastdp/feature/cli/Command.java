@@ -60,10 +60,6 @@ public enum Command implements CommandSyntax {
             form("gateway")),
     PRIME("", Option.TIMEOUT),
     RMPEER("[%] PEER ...", Option.GONE),
-    DNS_ADD("[ADDRESS ...] [CONTAINER] % NAME", Option.DNS_NAME),
-    DNS_REMOVE("[ADDRESS ...] [CONTAINER]", Option.DNS_NAME),
-    DNS_LOOKUP("NAME"),
-    DNS_ARGS(""),
     DOCTOR(
             "[% | % NAME] [%] [%] [% TIME] [% /]",
             Option.LOCAL,

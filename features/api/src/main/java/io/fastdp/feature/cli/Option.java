@@ -50,8 +50,6 @@ public enum Option implements CommandOption {
     GONE("--gone", """
             Let the nodes reclaim the addresses as soon as they agree that the lost node is unreachable. All other
             nodes must be reachable for that. If the lost node is still connected, it keeps its addresses."""),
-    DNS_NAME("-h NAME", """
-            The DNS name. A name without a dot gets the agent's domain, which is `weave.local` by default."""),
 
     // Troubleshooting
     LOCAL("--local", "Check only this node."),

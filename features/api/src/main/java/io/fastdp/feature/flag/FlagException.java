@@ -22,6 +22,11 @@ public final class FlagException extends Exception {
         return new FlagException(message, BAD_FLAG);
     }
 
+    /** Refuses flags that a secondary network cannot use. */
+    public static FlagException notSecondary(String flags, String reason) {
+        return fatal("a secondary network (--secondary) cannot use " + flags + ", because " + reason);
+    }
+
     public static FlagException fatal(String message) {
         return new FlagException(message, FATAL);
     }

@@ -5,6 +5,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.ipam.AllocatorConfig;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,9 @@ public interface FlagReader {
 
     /** Whether the switch with this name, which another feature may own, exists and is on. */
     boolean isOn(String flagName);
+
+    /** The value of a flag of the kind {@link Flag.Kind#DURATION}. */
+    Duration duration(Flag flag);
 
     default Optional<String> nonBlank(Flag flag) {
         return Optional.of(text(flag)).filter(value -> !value.isBlank());

@@ -101,6 +101,11 @@ public record ApiResponse(
         return error(503, "the agent is shutting down or overloaded; try again later");
     }
 
+    /** Weave Net's response for the status page of a disabled service. */
+    public static ApiResponse serviceDisabled() {
+        return error(500, "error during template execution");
+    }
+
     public static ApiResponse notFound() {
         return error(404, "404 page not found");
     }

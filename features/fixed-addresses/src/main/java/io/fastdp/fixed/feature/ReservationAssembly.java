@@ -33,9 +33,10 @@ record ReservationAssembly(ReservationTable table, GossipChannel channel, Option
         var table = new ReservationTable(range, InstantSource.system());
         var file = new StateFile(AgentFile.RESERVATIONS.path(config.identity().dbPrefix()));
         table.follow(() -> node.host()
-                .reserveNames(table.all().stream()
+                .names()
+                .ifPresent(names -> names.reserve(table.all().stream()
                         .filter(each -> !each.isGateway())
-                        .collect(Collectors.toMap(ReservedAddress::address, ReservedAddress::name))));
+                        .collect(Collectors.toMap(ReservedAddress::address, ReservedAddress::name)))));
         file.read(table::merge);
         DeferredWriter writer = context.parts()
                 .add(new DeferredWriter(

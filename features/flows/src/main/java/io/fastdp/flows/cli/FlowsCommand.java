@@ -49,7 +49,7 @@ public final class FlowsCommand implements FeatureCommands {
 
     @Override
     public List<Listed> help() {
-        return List.of(new Listed(
+        return List.of(Listed.before(
                 Command.BUNDLE,
                 CommandHelp.describe(SYNTAX, "", "show who has connected to whom")
                         .text("""

@@ -140,7 +140,7 @@ public final class PolicyFeature implements Feature<PolicyOptions, PolicyStatus>
         return new FeatureCommands() {
             @Override
             public List<Listed> help() {
-                return List.of(new Listed(Command.SETUP_CNI, PolicySyntax.help(history)));
+                return List.of(Listed.before(Command.SETUP_CNI, PolicySyntax.help(history)));
             }
 
             @Override

@@ -105,8 +105,7 @@ final class AddressServer {
                             List.of(),
                             Optional.empty(),
                             true),
-                    none.features(),
-                    none.names());
+                    none.features());
         }
     }
 }

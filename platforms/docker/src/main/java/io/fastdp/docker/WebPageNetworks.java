@@ -1,20 +1,22 @@
-package io.fastdp.agent.http;
+package io.fastdp.docker;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.FluentIterable;
 import com.google.common.collect.ListMultimap;
-import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.Json;
 import io.fastdp.diagnostics.lookup.DockerContainers;
 import io.fastdp.diagnostics.report.PeerReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.dns.DnsStatus;
 import io.fastdp.dns.NameEntry;
-import io.fastdp.docker.DockerStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -22,21 +24,29 @@ import java.util.regex.Pattern;
  * Builds the web page's list of Docker networks. The agent knows other hosts' containers only by their DNS names, so a container
  * counts towards the smallest subnet that has its address.
  */
-record WebPageNetworks(AgentStatus status, DockerStatus docker) {
+public record WebPageNetworks(DockerStatus docker, Optional<DnsStatus> dns, RouterReport router) {
     private static final int MAX_LISTED = 100;
 
     private static final Comparator<NameEntry> BY_CONTAINER = Comparator.comparingLong(
                     (NameEntry each) -> Ipv4.toLong(each.address()))
             .thenComparing(NameEntry::container);
 
-    List<ObjectNode> all() {
+    /** @param snapshots those of the features that are on */
+    public static WebPageNetworks of(DockerStatus docker, List<?> snapshots, RouterReport router) {
+        return new WebPageNetworks(
+                docker,
+                FluentIterable.from(snapshots).filter(DnsStatus.class).first().toJavaUtil(),
+                router);
+    }
+
+    public List<ObjectNode> all() {
         List<Cidr> smallestFirst = docker.networks().stream()
                 .map(DockerStatus.Network::subnet)
                 .sorted(Comparator.comparingLong(Cidr::size))
                 .toList();
         ListMultimap<Cidr, NameEntry> bySubnet = ArrayListMultimap.create();
-        status.names().stream()
-                .flatMap(dns -> dns.entries().get().stream())
+        dns.stream()
+                .flatMap(names -> names.entries().get().stream())
                 .filter(entry -> entry.isLive() && entry.isOfDocker())
                 .forEach(entry -> smallestFirst.stream()
                         .filter(subnet -> subnet.contains(entry.address()))
@@ -55,14 +65,13 @@ record WebPageNetworks(AgentStatus status, DockerStatus docker) {
                 .put("name", network.name())
                 .put("subnet", network.subnet().toString())
                 .put("isolated", network.isolated());
-        status.names()
-                .ifPresent(dns -> fields.put("total", containers.size())
-                        .putPOJO(
-                                "containers",
-                                containers.values().stream()
-                                        .limit(MAX_LISTED)
-                                        .map(each -> container(each, dns.domain()))
-                                        .toList()));
+        dns.ifPresent(names -> fields.put("total", containers.size())
+                .putPOJO(
+                        "containers",
+                        containers.values().stream()
+                                .limit(MAX_LISTED)
+                                .map(each -> container(each, names.domain()))
+                                .toList()));
         return fields;
     }
 
@@ -80,7 +89,7 @@ record WebPageNetworks(AgentStatus status, DockerStatus docker) {
                 .put("address", first.address().getHostAddress())
                 .putPOJO(
                         "node",
-                        status.router().peers().stream()
+                        router.peers().stream()
                                 .filter(each -> each.name().equals(peer))
                                 .map(PeerReport::nickName)
                                 .findFirst()

@@ -1,4 +1,4 @@
-package io.fastdp.dns;
+package io.fastdp.base.text;
 
 import com.google.common.base.Ascii;
 import java.util.regex.Pattern;

@@ -1,4 +1,4 @@
-package io.fastdp.agent.http;
+package io.fastdp.dns.feature;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
@@ -8,13 +8,15 @@ import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
-import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.base.text.DomainNames;
+import io.fastdp.controller.config.UnavailableFeatureMessages;
+import io.fastdp.diagnostics.report.DnsReport;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
-import io.fastdp.dns.DomainNames;
 import io.fastdp.dns.NameEntry;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
+import io.fastdp.feature.http.HttpPath;
 import io.fastdp.ipam.address.Cidr;
 import java.net.Inet4Address;
 import java.util.List;
@@ -32,17 +34,19 @@ import org.slf4j.LoggerFactory;
  * entries for {@code /status/dns} and the report. Stateless; does not block.
  */
 final class DnsHandler {
+    static final List<HttpPath> PATHS = List.of(
+            new HttpPath(
+                    Pattern.compile("/name(/.*)?|/domain|/dns-address(-port)?"),
+                    HttpPath.Kind.CONTROL,
+                    ApiResponse.error(404, UnavailableFeatureMessages.NAMES)),
+            new HttpPath(Pattern.compile("/status/dns"), HttpPath.Kind.STATUS_PAGE, ApiResponse.serviceDisabled()));
+
     private static final String NAME = "/name";
     private static final int SHORT_ID = 12;
     private static final Pattern CONTAINER = Pattern.compile("[!-~]{1,255}");
     private static final Logger LOG = LoggerFactory.getLogger(DnsHandler.class);
 
     private DnsHandler() {}
-
-    static boolean handles(String path) {
-        return List.of(NAME, "/domain", "/dns-address", "/dns-address-port").contains(path)
-                || path.startsWith(NAME + "/");
-    }
 
     static CompletionStage<ApiResponse> answer(DnsService names, ApiRequest request) {
         if (request.reads()) {
@@ -106,9 +110,6 @@ final class DnsHandler {
                 Splitter.on('/').omitEmptyStrings().splitToList(request.path().substring(NAME.length()));
         if (words.size() > 2 || !(request.deletes() || (request.puts() && words.size() == 2))) {
             return ApiResponse.wrongMethod();
-        }
-        if (request.crossOrigin()) {
-            return ApiResponse.refusedToWebPages();
         }
         Optional<String> name = request.first("fqdn").filter(text -> !text.isEmpty());
         Optional<Inet4Address> address;
@@ -175,16 +176,16 @@ final class DnsHandler {
     }
 
     /** @param tables whether the entries are listed */
-    static AgentReport.Dns report(DnsStatus status, boolean tables) {
-        List<AgentReport.DnsEntry> entries = Lists.transform(
+    static DnsReport report(DnsStatus status, boolean tables) {
+        List<DnsReport.Entry> entries = Lists.transform(
                 tables ? status.entries().get() : List.<NameEntry>of(),
-                each -> new AgentReport.DnsEntry(
+                each -> new DnsReport.Entry(
                         each.hostname(),
                         each.origin().toString(),
                         each.container(),
                         each.address().getHostAddress(),
                         each.version(),
                         each.tombstone()));
-        return new AgentReport.Dns(status.domain(), status.upstream(), status.addressText(), status.ttl(), entries);
+        return new DnsReport(status.domain(), status.upstream(), status.addressText(), status.ttl(), entries);
     }
 }
