@@ -12,6 +12,7 @@ import io.fastdp.controller.gateway.RoutedFilter;
 import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.neighbour.LocalEndpointWatch;
 import io.fastdp.controller.ports.PortGuard;
+import io.fastdp.controller.shares.ShareEnforcer;
 import io.fastdp.controller.shares.SharedResource;
 import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.feature.Feature;
@@ -68,7 +69,7 @@ record Activation(AgentContext agent, AgentCore core) {
     private void startForwarding(PortGuard ports) throws IOException {
         Forwarding forwarding = core.forwarding();
         BridgeState bridge = core.devices().bridge();
-        agent.parts.add(LocalEndpointWatch.start(
+        LocalEndpointWatch endpoints = agent.parts.add(LocalEndpointWatch.start(
                 agent.kernel,
                 bridge.bridge(),
                 bridge.routerPort(),
@@ -76,6 +77,11 @@ record Activation(AgentContext agent, AgentCore core) {
                 core.host().bridge().devices()::alarm,
                 core.programmer().notifications(),
                 port -> agent.shares.record(port, SharedResource.MAC_ADDRESSES)));
+        agent.parts.add(ShareEnforcer.start(
+                agent.kernel,
+                agent.shares,
+                () -> endpoints.portsOf(core.devices().dataPath().takeMisses()),
+                agent.problems));
         forwarding.loop().start();
         core.devices().dataPath().start();
         forwarding.sleeve().ifPresent(SleeveForwarder::start);

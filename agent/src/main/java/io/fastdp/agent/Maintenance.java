@@ -20,7 +20,6 @@ import io.fastdp.controller.membership.Members;
 import io.fastdp.controller.neighbour.NeighbourRelay;
 import io.fastdp.controller.overlay.HeldPeerRedialler;
 import io.fastdp.controller.secondary.HostIsolation;
-import io.fastdp.controller.shares.ConntrackShare;
 import io.fastdp.controller.shares.SharedResource;
 import io.fastdp.controller.startup.DeviceSetupContext;
 import io.fastdp.mesh.Mesh;
@@ -130,8 +129,6 @@ final class Maintenance {
     }
 
     private void watchShares() {
-        var conntrack = agent.parts.add(new ConntrackShare(agent.kernel, host.attached()::lastPublished, agent.shares));
-        scheduler.every(ConntrackShare.INTERVAL, "shares of the conntrack table", conntrack::check);
         scheduler.every(
                 LIST_INTERVAL,
                 "shares of the flows for rare frames",

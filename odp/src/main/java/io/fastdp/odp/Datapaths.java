@@ -7,7 +7,6 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.generic.GenericNetlink;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,8 +16,6 @@ import java.util.Set;
  * {@code ovs_datapath}). Thread-safe.
  */
 public final class Datapaths {
-    /** A bit without a feature in any kernel. */
-    private static final int NO_FEATURE = 1 << 31;
 
     private final GenericNetlink netlink;
 
@@ -78,61 +75,14 @@ public final class Datapaths {
      */
     public Datapath setFeatures(DatapathIndex dp, Set<DatapathFeature> features, List<Integer> perCpuPortIds)
             throws NetlinkException {
-        return setFeatures(dp, "set features " + features, DatapathFeature.word(features), perCpuPortIds);
-    }
-
-    private Datapath setFeatures(DatapathIndex dp, String what, int word, List<Integer> perCpuPortIds)
-            throws NetlinkException {
-        String operation = what + " of datapath " + dp;
+        String operation = "set features " + features + " of datapath " + dp;
         var request = OvsRequests.datapath(OVS_CMD_SET, NLM_F_ECHO, dp, attributes -> {
-            attributes.u32(OVS_DP_ATTR_USER_FEATURES, word);
+            attributes.u32(OVS_DP_ATTR_USER_FEATURES, DatapathFeature.word(features));
             if (!perCpuPortIds.isEmpty()) {
                 OvsRequests.putPortIds(attributes, OVS_DP_ATTR_PER_CPU_PIDS, perCpuPortIds);
             }
         });
         return OvsRequests.one(operation, netlink.request(operation, request), DatapathCodec::read);
-    }
-
-    /**
-     * Chooses the best way of spreading upcalls over sockets that the kernel offers, and sets it: by CPU, else by flow over
-     * the ids of a vport, else a single socket. Then name the receivers of each vport, too:
-     * {@code vports.setUpcallPortIds(dp, port, dispatch.forVport(portIds))}; a datapath that dispatches by CPU ignores them,
-     * but they are right should the kernel or another program switch back.
-     *
-     * @param portIds of the sockets; best one for each CPU
-     */
-    public UpcallDispatch dispatchUpcalls(DatapathIndex dp, List<Integer> portIds) throws NetlinkException {
-        Set<DatapathFeature> perVport = EnumSet.of(DatapathFeature.UNALIGNED, DatapathFeature.VPORT_PIDS);
-        Set<DatapathFeature> perCpu = EnumSet.copyOf(perVport);
-        perCpu.add(DatapathFeature.DISPATCH_UPCALL_PER_CPU);
-        if (refusesUnknownFeatures(dp) && tryFeatures(dp, perCpu, portIds)) {
-            return UpcallDispatch.PER_CPU;
-        }
-        if (tryFeatures(dp, perVport, List.of())) {
-            return UpcallDispatch.PER_VPORT;
-        }
-        setFeatures(dp, Set.of(), List.of());
-        return UpcallDispatch.SINGLE;
-    }
-
-    /** Linux up to 5.3 does not refuse unknown features: it answers as if it had every feature requested. */
-    private boolean refusesUnknownFeatures(DatapathIndex dp) throws NetlinkException {
-        try {
-            setFeatures(dp, "probe features", NO_FEATURE, List.of());
-            return false;
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EOPNOTSUPP)) {
-                return true;
-            }
-            throw e;
-        }
-    }
-
-    private boolean tryFeatures(DatapathIndex dp, Set<DatapathFeature> features, List<Integer> portIds)
-            throws NetlinkException {
-        return NetlinkCalls.ifPresent(
-                        () -> setFeatures(dp, features, portIds).features().containsAll(features), Errno.EOPNOTSUPP)
-                .orElse(false);
     }
 
     /**

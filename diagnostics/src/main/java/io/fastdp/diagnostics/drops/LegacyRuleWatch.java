@@ -1,9 +1,9 @@
 package io.fastdp.diagnostics.drops;
 
 import com.google.common.collect.Sets;
+import io.fastdp.controller.host.ProtocolCounters;
 import io.fastdp.diagnostics.drops.DropReport.Drop;
 import io.fastdp.diagnostics.drops.TraceTally.Sighting;
-import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.loss.LossCause;
 import io.fastdp.diagnostics.packetpath.IptablesEvaluator;

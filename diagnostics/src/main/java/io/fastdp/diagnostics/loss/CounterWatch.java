@@ -47,11 +47,11 @@ public final class CounterWatch {
     }
 
     private Reading readNode() throws IOException {
-        return new Reading(NamespaceCounters.ofNode(kernel, unsupported::put), DeviceDrops.read(kernel));
+        return new Reading(NamespaceCounters.ofNode(kernel, unsupported::put), DeviceDrops.ofNode(kernel));
     }
 
     private Reading readContainer() throws IOException {
-        return new Reading(NamespaceCounters.ofContainer(), DeviceDrops.read(kernel));
+        return new Reading(NamespaceCounters.ofContainer(), DeviceDrops.ofContainer(kernel));
     }
 
     /** Returns empty if the container has gone. */

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.loss;
 
+import io.fastdp.controller.host.ProtocolCounters;
 import io.fastdp.diagnostics.host.DeviceCounters;
-import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -28,7 +28,16 @@ record DeviceDrops(Map<String, Link> links, Map<Key, Long> values, long squeezes
     record Key(LossCause cause, String device, String detail) {}
 
     /** Reads the calling thread's namespace. */
-    static DeviceDrops read(NetlinkKernel kernel) throws IOException {
+    static DeviceDrops ofNode(NetlinkKernel kernel) throws IOException {
+        return read(kernel, ProtocolCounters.squeezes());
+    }
+
+    /** Like {@link #ofNode}, but for a namespace without a card, in which the squeezes do not matter. */
+    static DeviceDrops ofContainer(NetlinkKernel kernel) throws IOException {
+        return read(kernel, 0);
+    }
+
+    private static DeviceDrops read(NetlinkKernel kernel, long squeezes) throws IOException {
         Map<String, Link> links = new HashMap<>();
         Map<Key, Long> values = new HashMap<>();
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
@@ -61,7 +70,7 @@ record DeviceDrops(Map<String, Link> links, Map<Key, Long> values, long squeezes
             }
         }
         values.values().removeIf(packets -> packets == 0);
-        return new DeviceDrops(links, values, ProtocolCounters.squeezes());
+        return new DeviceDrops(links, values, squeezes);
     }
 
     /** Returns what the wanted devices have dropped since an earlier reading. */

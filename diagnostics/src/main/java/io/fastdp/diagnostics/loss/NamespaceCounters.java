@@ -1,7 +1,8 @@
 package io.fastdp.diagnostics.loss;
 
+import io.fastdp.controller.host.ConntrackUsage;
+import io.fastdp.controller.host.ProtocolCounters;
 import io.fastdp.diagnostics.host.BoundSocket;
-import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -127,12 +128,7 @@ record NamespaceCounters(Map<Key, Long> values) {
 
     /** Conntrack counts clashes and some invalid packets together with those for which it had no room. */
     private static boolean isConntrackCrowded() throws IOException {
-        long entries =
-                Long.parseLong(Sysctl.read("netfilter/nf_conntrack_count").orElse("0"));
-        return entries
-                >= 0.8
-                        * Long.parseLong(
-                                Sysctl.read("netfilter/nf_conntrack_max").orElse("0"));
+        return ConntrackUsage.read().above(80) > 0;
     }
 
     private static List<Integer> ports(LossCause cause, Set<Key> grown) throws IOException {

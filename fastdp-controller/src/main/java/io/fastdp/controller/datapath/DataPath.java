@@ -1,5 +1,7 @@
 package io.fastdp.controller.datapath;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.PortAttacher;
 import io.fastdp.controller.forwarding.DatapathPorts;
@@ -9,6 +11,7 @@ import io.fastdp.controller.kernel.KernelPlan;
 import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.ShortId;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.Flow;
@@ -116,6 +119,11 @@ public interface DataPath {
     /** Packets that the kernel has passed to the agent since the start. */
     default UpcallCounts upcalls() {
         return new UpcallCounts(0, 0, 0);
+    }
+
+    /** Estimates how many local frames from each address have matched no flow since the last call. For one thread. */
+    default Multiset<MacAddress> takeMisses() throws NetlinkException {
+        return ImmutableMultiset.of();
     }
 
     /**

@@ -70,8 +70,19 @@ final class FlowMissHandler {
                 : new Transition(
                         next.withLearning(next.learning()
                                 .withReactiveFlows(
-                                        next.learning().reactiveFlows().with(flow.get(), frame.source(), now))),
+                                        next.learning().reactiveFlows().with(flow.get(), account(next, frame), now))),
                         step.effects());
+    }
+
+    /**
+     * Returns whose share a frame uses. A container can make up any number of MAC addresses, so all that the bridge has
+     * merely seen have one share together.
+     */
+    private static MacAddress account(ForwardingState state, MissedFrame frame) {
+        LocalEndpoint local = state.endpoints().local().get(frame.source());
+        boolean isKnown =
+                local == null ? !state.ports().isOfContainers(frame) : local.origin() != LocalEndpoint.Origin.SEEN;
+        return isKnown ? frame.source() : MacAddress.ZERO;
     }
 
     private Transition decide() {
@@ -119,10 +130,11 @@ final class FlowMissHandler {
     /** Floods a frame for an unknown address, or for one whose peer cannot be reached; then there are no actions. */
     private Transition flood(List<Action> everywhere) {
         LearnedState learning = state.learning();
-        return learning.unknown()
-                .flood(now)
+        MacAddress sender = account(state, frame);
+        UnknownUnicastLimiter unknown = learning.unknown().counting(sender);
+        return unknown.flood(sender, now)
                 .map(left -> send(state.withLearning(learning.withUnknown(left)), everywhere))
-                .orElseGet(() -> Transition.to(state.withLearning(learning.withUnknown(dropping(learning.unknown())))));
+                .orElseGet(() -> Transition.to(state.withLearning(learning.withUnknown(dropping(unknown)))));
     }
 
     /** Tagged frames are not dropped, as the flow matches untagged ones only. */
@@ -140,7 +152,7 @@ final class FlowMissHandler {
     private Transition forged() {
         ReactiveFlows known = state.learning().reactiveFlows();
         boolean isNew = reactive.flowFor(frame)
-                .filter(flow -> !known.with(flow, frame.source(), now).since().equals(known.since()))
+                .filter(flow -> !known.with(flow, frame.source(), now).flows().equals(known.flows()))
                 .isPresent();
         String owner = state.peerOf(frame.source()).map(this::named).orElseThrow();
         String line = "Captured frame from MAC ( " + frame.source() + " ) to ( " + frame.destination()

@@ -19,6 +19,9 @@ import java.util.Set;
  * of each address. Pure.
  */
 final class LocalEndpointHandler {
+    /** The share of one container in the table of stations. */
+    static final int MAX_PER_VPORT = 1024;
+
     private LocalEndpointHandler() {}
 
     /** Replaces the local endpoints: announces them to other peers, and removes them from learnt addresses. */
@@ -38,10 +41,12 @@ final class LocalEndpointHandler {
 
     /** Addresses were seen behind these vports. */
     static Transition seen(ForwardingState state, Map<MacAddress, VportNumber> places, Duration now) {
+        LearnedMacs<VportNumber> known = state.learning().stations();
         Map<MacAddress, VportNumber> usable = places.entrySet().stream()
+                .filter(place -> known.hasRoom(place.getKey(), place.getValue(), MAX_PER_VPORT))
                 .filter(place -> !place.getKey().isGroup() && !place.getKey().isZero())
                 .collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
-        LearnedMacs<VportNumber> stations = state.learning().stations().learn(usable, now);
+        LearnedMacs<VportNumber> stations = known.learn(usable, now);
         Set<MacAddress> kept =
                 Sets.intersection(usable.keySet(), stations.byMac().keySet());
         Transition step = changed(state, state.endpoints().seen(kept));

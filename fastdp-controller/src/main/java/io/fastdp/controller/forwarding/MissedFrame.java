@@ -76,7 +76,7 @@ public final class MissedFrame {
         return mac(0);
     }
 
-    MacAddress source() {
+    public MacAddress source() {
         return mac(6);
     }
 

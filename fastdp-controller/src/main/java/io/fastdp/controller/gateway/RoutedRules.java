@@ -34,7 +34,6 @@ final class RoutedRules {
 
     // The bits of NF_CT_STATE_BIT in linux/netfilter/nf_conntrack_common.h.
     private static final FieldValue ESTABLISHED_OR_RELATED = FieldValue.u32(2 | 4);
-    private static final FieldValue NEW = FieldValue.u32(8);
 
     private RoutedRules() {}
 
@@ -61,7 +60,7 @@ final class RoutedRules {
                 .forEach(each -> rules.add(NftRule.builder().destinationIn(each).accept()));
         // A full set ends its rule, so the drop has a rule of its own.
         rules.add(NftRule.builder()
-                .hasAnyBit(PacketField.CONNECTION_STATE, NEW)
+                .opensConnection()
                 .renew(refused.name(), source)
                 .goOn());
         rules.add(NftRule.builder().count().drop());

@@ -14,12 +14,12 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -32,7 +32,7 @@ final class LocalEndpointTracker {
 
     private final LinkIndex bridge;
     private final Optional<LinkIndex> routerPort;
-    private final Map<MacAddress, LinkIndex> local = new HashMap<>();
+    private final Map<MacAddress, LinkIndex> local = new ConcurrentHashMap<>();
     private final Multiset<LinkIndex> counts = HashMultiset.create();
     private final Consumer<LinkIndex> onExcess;
 
@@ -43,7 +43,7 @@ final class LocalEndpointTracker {
     private final Set<InetAddress> addresses = new HashSet<>();
     private MacAddress bridgeMac = MacAddress.ZERO;
 
-    /** @param onExcess is told of a port for each of its addresses that is ignored */
+    /** @param onExcess is called with the port of each address that is ignored */
     LocalEndpointTracker(LinkIndex bridge, Optional<LinkIndex> routerPort, Consumer<LinkIndex> onExcess) {
         this.onExcess = onExcess;
         this.bridge = bridge;
@@ -94,6 +94,11 @@ final class LocalEndpointTracker {
     private boolean remove(MacAddress mac) {
         LinkIndex port = local.remove(mac);
         return port != null && counts.remove(port);
+    }
+
+    /** Any thread may call this. */
+    Optional<LinkIndex> portOf(MacAddress mac) {
+        return Optional.ofNullable(local.get(mac));
     }
 
     boolean leadsToPeers(LinkIndex port) {

@@ -1,9 +1,12 @@
 package io.fastdp.controller.neighbour;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -117,6 +120,13 @@ public final class LocalEndpointWatch implements Closeable {
         notifications.onSubscribed();
         endpoints.reader.start();
         return endpoints;
+    }
+
+    /** Returns the local port of each of these MAC addresses that has one. Any thread may call this. */
+    public Multiset<LinkIndex> portsOf(Multiset<MacAddress> macs) {
+        Multiset<LinkIndex> ports = HashMultiset.create();
+        macs.forEachEntry((mac, count) -> view.portOf(mac).ifPresent(port -> ports.add(port, count)));
+        return ports;
     }
 
     private void read() {

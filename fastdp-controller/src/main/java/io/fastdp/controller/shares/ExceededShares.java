@@ -28,8 +28,11 @@ import org.slf4j.LoggerFactory;
 public final class ExceededShares {
     static final Duration RETENTION = Duration.ofMinutes(5);
 
-    /** Further offenders are not named until one of these has expired, so that the status stays short. */
+    /** Further offenders are only logged until one of these has expired, so that the status stays short. */
     static final int MAX_NAMED = 5;
+
+    /** Bounds the memory for clients outside the node. */
+    private static final int MAX_TRACKED = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(ExceededShares.class);
 
@@ -85,7 +88,7 @@ public final class ExceededShares {
         Excess known = excesses.get(key);
         if (known != null) {
             excesses.put(key, new Excess(known.port(), known.nameMeanwhile(), known.name(), until));
-        } else if (excesses.size() < MAX_NAMED) {
+        } else if (excesses.size() < MAX_TRACKED) {
             Optional<Attachment> container =
                     containers.get().stream().filter(isOffender).findFirst();
             String plain = container.map(it -> it.describe(Optional.empty())).orElseGet(otherName);
@@ -101,19 +104,38 @@ public final class ExceededShares {
         }
     }
 
-    /** Also forgets those that are over, so call this periodically. */
     public synchronized List<Problem> problems() {
-        Duration now = clock.get();
-        excesses.values()
-                .removeIf(each -> each.until().compareTo(now) <= 0
-                        || each.port().filter(this::isDetached).isPresent());
+        expire();
         return excesses.entrySet().stream()
+                .limit(MAX_NAMED)
                 .map(each -> new Problem(
                                 ProblemCode.SHARE_EXCEEDED,
                                 each.getValue().name().getNow(each.getValue().nameMeanwhile()) + " "
                                         + each.getKey().resource().excess())
                         .about(each.getKey().toString()))
                 .toList();
+    }
+
+    synchronized List<Attachment> containers() {
+        return containers.get();
+    }
+
+    /** The attached containers that have recently exceeded their share of a resource. */
+    synchronized List<Attachment> offenders(SharedResource resource) {
+        expire();
+        return excesses.entrySet().stream()
+                .filter(each -> each.getKey().resource() == resource)
+                .flatMap(each -> each.getValue().port().stream())
+                .flatMap(port ->
+                        containers().stream().filter(each -> each.hostIndex().equals(port)))
+                .toList();
+    }
+
+    private void expire() {
+        Duration now = clock.get();
+        excesses.values()
+                .removeIf(each -> each.until().compareTo(now) <= 0
+                        || each.port().filter(this::isDetached).isPresent());
     }
 
     private boolean isDetached(LinkIndex port) {

@@ -7,7 +7,9 @@ public enum SharedResource {
     DNS_CONNECTIONS("holds too many connections to the name server, so its further ones are refused"),
     CONNTRACK("fills the conntrack table (net.netfilter.nf_conntrack_max), so its new connections are dropped"),
     RARE_FRAMES("sends frames with too many different VLANs and EtherTypes, so the further ones are slow or lost"),
-    MAC_ADDRESSES("sends from too many MAC addresses, so other nodes do not learn its further ones");
+    MISSES("sends too many frames for which openvswitch has no flow, so its port is limited to 2000 frames a second"),
+    NEIGHBOURS("fills the neighbour table with addresses that do not answer, so it now gives up on them after 60 ms"),
+    MAC_ADDRESSES("sends from too many MAC addresses, so frames to and from its further ones are slow or lost");
 
     private final String excess;
 

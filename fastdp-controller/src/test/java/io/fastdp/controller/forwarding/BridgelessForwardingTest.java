@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -130,6 +132,18 @@ class BridgelessForwardingTest {
     }
 
     @Test
+    @Tag("slow")
+    void oneContainerCannotFillTheTableOfStations() {
+        for (int i = 0; i < 2 * LocalEndpointHandler.MAX_PER_VPORT; i++) {
+            missed(ForwardingFixture.POD, MacAddress.of(0x0277_0000_0000L + i), MacAddress.BROADCAST);
+        }
+
+        assertThat(scene.state.learning().stations().byMac().values())
+                .filteredOn(each -> each.location().equals(ForwardingFixture.POD))
+                .hasSize(LocalEndpointHandler.MAX_PER_VPORT);
+    }
+
+    @Test
     void framesForUnknownAddressesAreFloodedWithinABudget() {
         long flooded = 0;
         for (int i = 0; i < 1000; i++) {
@@ -137,7 +151,10 @@ class BridgelessForwardingTest {
         }
 
         assertThat(flooded).isEqualTo(201);
-        assertThat(missed(ForwardingFixture.POD, HERE, NOWHERE)).isEmpty();
+        assertThat(IntStream.range(0, 100).mapToObj(i -> missed(ForwardingFixture.POD, HERE, NOWHERE)))
+                .as("another sender has a small reserve")
+                .filteredOn(actions -> !actions.isEmpty())
+                .hasSize(21);
         assertThat(scene.flows(Purpose.TO_UNKNOWN)).isEqualTo("""
                 delivered any dst:02:00:00:00:09:09 -> drop
                 switched any dst:02:00:00:00:09:09 -> drop""");

@@ -92,6 +92,16 @@ class FlowMissHandlerTest {
     }
 
     @Test
+    void senderThatUsesTheFloodBudgetUpDoesNotLockOthersOut() {
+        MacAddress bystander = ForwardingFixture.mac(1, 7);
+        scene.attach(bystander);
+        flood(scene, NOWHERE, 1000);
+
+        assertThat(scene.missed(bystander, ForwardingFixture.mac(9, 8))).isNotEmpty();
+        assertThat(scene.missed(HERE, NOWHERE)).isEmpty();
+    }
+
+    @Test
     void anIdleFloodBudgetDoesNotGrowWithoutBound() {
         scene.now = Duration.ofHours(3);
         long flooded = 0;

@@ -183,6 +183,10 @@ public final class ForwardingFixture {
         return on(new AgentEvent.MeshChanged(view(self, edges, shortIds, ++generation)));
     }
 
+    public void attach(MacAddress container) {
+        on(new AgentEvent.AttachedListed(ImmutableMap.of(container, ImmutableSet.of())));
+    }
+
     public List<Effect> on(AgentEvent event) {
         Transition step = ForwardingStateMachine.decide(state, event, now);
         state = step.next();

@@ -33,7 +33,7 @@ final class MigrationTargets implements AttachedContainers.Listener, Closeable {
     private volatile List<Attachment> waiting = List.of();
     private boolean isStarted;
 
-    /** @param onArrival is told of a port again and again, until its standby has ended */
+    /** @param onArrival is called with a port again and again, until its standby has ended */
     MigrationTargets(ApiServerClient api, OpenProblems problems, Consumer<LinkIndex> onArrival) {
         this.api = api;
         this.onArrival = onArrival;

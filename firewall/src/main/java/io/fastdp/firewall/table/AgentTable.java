@@ -30,6 +30,7 @@ public enum AgentTable {
     ROUTED("fastdp-routed", Scope.DATA_PATH, Protection.AUDIT, IP, IP6),
     PORTS("fastdp-ports", Scope.DATA_PATH, Protection.PERSISTENT_OWNER_OR_AUDIT, IP, IP6),
     CONNTRACK("fastdp-conntrack", Scope.DATA_PATH, Protection.TEMPORARY_OWNER, INET),
+    SHARES("fastdp-shares", Scope.DATA_PATH, Protection.TEMPORARY_OWNER, BRIDGE),
     HOST_ONLY("fastdp-host-only", Scope.DATA_PATH, Protection.AUDIT, INET),
     ROUTED_RANGE("fastdp-fixed", Scope.DATA_PATH, Protection.AUDIT, IP),
     JOINED("fastdp-joined", Scope.DATA_PATH, Protection.AUDIT, INET),

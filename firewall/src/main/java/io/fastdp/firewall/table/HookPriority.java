@@ -32,6 +32,8 @@ public enum HookPriority {
     DIRECT_RENEWALS(AgentTable.DIRECT_ON_BRIDGE, Layer.BRIDGE, -500, PREROUTING),
     /** Before the bridge's own conntrack (-200) and br_netfilter (0). */
     DIRECT_UPLINK(AgentTable.DIRECT_ON_BRIDGE, Layer.BRIDGE, -450, PREROUTING),
+    /** Before the chains that note a frame's addresses. */
+    SHARES(AgentTable.SHARES, Layer.BRIDGE, -430, PREROUTING),
     /** Before the chains that would report the port's frames as forged. */
     STANDBY(AgentTable.STANDBY, Layer.BRIDGE, -420, PREROUTING),
     /** Before br_netfilter, so that conntrack never sees a refused frame. */

@@ -62,7 +62,7 @@ final class BatchProcessor {
 
     private Optional<String> writeFailure = Optional.empty();
 
-    /** The reachable peers, while the allocator has not been told of them because it takes no events. */
+    /** The reachable peers, which are held back while the allocator takes no events. */
     private Optional<Set<PeerName>> reachable = Optional.empty();
 
     private Instant nextTry = Instant.MIN;

@@ -144,6 +144,11 @@ public record NftRule(List<NftExpression> expressions, String comment) {
             return mark(bits, true);
         }
 
+        /** Matches packets that open a connection. */
+        public Builder opensConnection() {
+            return isNew(true);
+        }
+
         public Builder setConnectionMark(int bits) {
             return markConnection(bits, true);
         }

@@ -42,8 +42,8 @@ import java.util.TreeMap;
  *
  * <p>A test simulates outside events with {@link #addNetdev}, {@link #removeNetdev}, {@link #receive} (a packet
  * arrives) and {@link #hit} (a flow counts packets). It inspects the state with {@link #describe}, {@link #flows} and
- * {@link #takeExecutions}. It injects failures with {@link #refuse}, {@link #unloadModule} and {@link
- * #supportFeatures}. The base class {@link io.fastdp.netlink.testing.FakeKernel} adds lost replies, full queues,
+ * {@link #takeExecutions}. It injects failures with {@link #refuse} and {@link #unloadModule}.
+ * The base class {@link io.fastdp.netlink.testing.FakeKernel} adds lost replies, full queues,
  * interrupted dumps and late answers.
  */
 public final class FakeOvsKernel extends FakeGenericKernel {
@@ -93,11 +93,6 @@ public final class FakeOvsKernel extends FakeGenericKernel {
     /** Occupies a UDP port, so that a tunnel vport on it is refused with EADDRINUSE. */
     public void occupyUdpPort(int port) {
         locked(() -> state.occupyUdpPort(port));
-    }
-
-    /** Which features a datapath may have, {@code OVS_DP_F_…}; others are refused. At first: all but recirculation sharing. */
-    public void supportFeatures(int word) {
-        locked(() -> state.supportFeatures(word));
     }
 
     /** How many CPUs there are, which limits the upcall port ids of a vport. At first 4. */

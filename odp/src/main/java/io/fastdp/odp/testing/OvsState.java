@@ -30,7 +30,7 @@ final class OvsState {
     private final TreeMap<Integer, KernelDatapath> datapaths = new TreeMap<>();
     private final Map<String, Integer> netdevs = new HashMap<>();
     private final Set<Integer> udpPorts = new HashSet<>();
-    private int features = OVS_DP_F_UNALIGNED | OVS_DP_F_VPORT_PIDS | OVS_DP_F_DISPATCH_UPCALL_PER_CPU;
+    private static final int FEATURES = OVS_DP_F_UNALIGNED | OVS_DP_F_VPORT_PIDS | OVS_DP_F_DISPATCH_UPCALL_PER_CPU;
     private int cpus = 4;
     private int nextIndex = 3;
 
@@ -49,10 +49,6 @@ final class OvsState {
 
     void clear() {
         datapaths.clear();
-    }
-
-    void supportFeatures(int word) {
-        features = word;
     }
 
     void setCpus(int count) {
@@ -145,8 +141,8 @@ final class OvsState {
     }
 
     private int supported(int word) {
-        if ((word & ~features) != 0) {
-            throw new Refusal(Errno.EOPNOTSUPP, "features " + Integer.toHexString(word & ~features));
+        if ((word & ~FEATURES) != 0) {
+            throw new Refusal(Errno.EOPNOTSUPP, "features " + Integer.toHexString(word & ~FEATURES));
         }
         return word;
     }

@@ -28,7 +28,6 @@ import io.fastdp.odp.PacketOut;
 import io.fastdp.odp.TunnelKey;
 import io.fastdp.odp.Ufid;
 import io.fastdp.odp.Upcall;
-import io.fastdp.odp.UpcallDispatch;
 import io.fastdp.odp.UpcallSocket;
 import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportNumber;
@@ -434,28 +433,12 @@ class FakeOvsKernelTest {
                 UpcallSocket two = UpcallSocket.open(kernel)) {
             List<Integer> portIds = List.of(one.portId(), two.portId());
 
-            assertThat(client.datapaths().dispatchUpcalls(dp, portIds)).isEqualTo(UpcallDispatch.PER_CPU);
+            client.datapaths().setFeatures(dp, Set.of(DatapathFeature.DISPATCH_UPCALL_PER_CPU), portIds);
 
             kernel.miss(dp, 1, packet(B), frame());
             assertThat(one.receive(Duration.ZERO)).isEmpty();
             assertThat(two.receive(Duration.ZERO)).hasSize(1);
         }
-    }
-
-    @Test
-    void upcallDispatchFallsBackOnOlderKernels() throws NetlinkException {
-        kernel.supportFeatures(OVS_DP_F_UNALIGNED | OVS_DP_F_VPORT_PIDS);
-        assertThat(client.datapaths().dispatchUpcalls(dp, List.of(5, 6))).isEqualTo(UpcallDispatch.PER_VPORT);
-        assertThat(UpcallDispatch.PER_VPORT.forVport(List.of(5, 6))).containsExactly(5, 6);
-
-        int whatever = ~0;
-        kernel.supportFeatures(whatever);
-        assertThat(client.datapaths().dispatchUpcalls(dp, List.of(5, 6))).isEqualTo(UpcallDispatch.PER_VPORT);
-
-        kernel.supportFeatures(0);
-        assertThat(client.datapaths().dispatchUpcalls(dp, List.of(5, 6))).isEqualTo(UpcallDispatch.SINGLE);
-        assertThat(UpcallDispatch.SINGLE.forVport(List.of(5, 6))).containsExactly(5);
-        assertThat(client.datapaths().get(dp).orElseThrow().features()).isEmpty();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.doctor.reading;
 
 import io.fastdp.controller.bridge.HostResourceNames;
-import io.fastdp.diagnostics.host.ProtocolCounters;
+import io.fastdp.controller.host.ProtocolCounters;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.ReportReader;

@@ -1,9 +1,9 @@
 package io.fastdp.diagnostics.doctor.reading;
 
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.controller.host.ProtocolCounters;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Devices;
 import io.fastdp.diagnostics.host.DeviceCounters;
-import io.fastdp.diagnostics.host.ProtocolCounters;
 import io.fastdp.netlink.Sysctl;
 import java.io.IOException;
 import java.util.ArrayList;

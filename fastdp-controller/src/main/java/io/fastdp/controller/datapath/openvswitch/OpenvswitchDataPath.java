@@ -3,6 +3,7 @@ package io.fastdp.controller.datapath.openvswitch;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
@@ -54,6 +55,9 @@ import org.slf4j.LoggerFactory;
  * datapath or, with {@code --no-bridged-fastdp}, directly as vports.
  */
 public final class OpenvswitchDataPath implements DataPath {
+    /** Keeps the sum of the estimates within an integer. */
+    private static final int MAX_COUNT = 100_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(OpenvswitchDataPath.class);
 
     private final NetlinkKernel kernel;
@@ -70,6 +74,10 @@ public final class OpenvswitchDataPath implements DataPath {
     private final FlowReconciler flows;
     private final VportAdder vports;
     private final IncrementalFlowPlanner plans = new IncrementalFlowPlanner();
+
+    // These are confined to the caller of takeMisses.
+    private long readBefore;
+    private long lostBefore;
 
     /**
      * Opens the sockets, but starts no thread.
@@ -246,6 +254,26 @@ public final class OpenvswitchDataPath implements DataPath {
     @Override
     public List<Flow> flows() throws NetlinkException {
         return odp.flows().dump(datapath.index());
+    }
+
+    @Override
+    public Multiset<MacAddress> takeMisses() throws NetlinkException {
+        Multiset<MacAddress> senders = upcalls.takeSenders();
+        if (!senders.isEmpty()) {
+            // If the queue has overflowed, the misses that were read are a sample.
+            long read = upcalls.misses();
+            long lost = odp.datapaths()
+                    .get(datapath.index())
+                    .map(it -> it.stats().lost())
+                    .orElse(lostBefore);
+            double factor = 1 + (double) Math.max(0, lost - lostBefore) / Math.max(1, read - readBefore);
+            readBefore = read;
+            lostBefore = lost;
+            for (MacAddress each : List.copyOf(senders.elementSet())) {
+                senders.setCount(each, (int) Math.min(MAX_COUNT, senders.count(each) * factor));
+            }
+        }
+        return senders;
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.fastdp.controller.datapath.openvswitch;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.RateLimiter;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.MissedFrame;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.Upcall;
@@ -29,11 +32,15 @@ final class UpcallReader implements AutoCloseable {
      */
     private static final double MAX_RATE = 5_000;
 
+    /** Bounds the count of senders while nobody takes it. */
+    private static final int MAX_SENDERS = 20_000;
+
     private final UpcallSocket socket;
     private final DatapathIndex datapath;
     private final EventSink events;
     private final AtomicLong received = new AtomicLong();
     private final AtomicLong misses = new AtomicLong();
+    private final Multiset<MacAddress> senders = HashMultiset.create();
     private final RateLimiter limiter = RateLimiter.create(MAX_RATE);
     private final Thread thread;
 
@@ -60,6 +67,15 @@ final class UpcallReader implements AutoCloseable {
         return misses.get();
     }
 
+    /** Returns the source address of each miss that did not come from a tunnel, since the last call. */
+    Multiset<MacAddress> takeSenders() {
+        synchronized (senders) {
+            Multiset<MacAddress> taken = HashMultiset.create(senders);
+            senders.clear();
+            return taken;
+        }
+    }
+
     /** Upcalls that could not be decoded. */
     long malformed() {
         return socket.malformed();
@@ -84,7 +100,16 @@ final class UpcallReader implements AutoCloseable {
         ByteBuffer packet = upcall.packet();
         byte[] frame = new byte[packet.remaining()];
         packet.get(frame);
-        MissedFrame.of(upcall.key(), frame).ifPresent(missed -> events.post(new AgentEvent.FrameMissed(missed)));
+        MissedFrame.of(upcall.key(), frame).ifPresent(missed -> {
+            if (upcall.key().tunnel().isEmpty()) {
+                synchronized (senders) {
+                    if (senders.size() < MAX_SENDERS) {
+                        senders.add(missed.source());
+                    }
+                }
+            }
+            events.post(new AgentEvent.FrameMissed(missed));
+        });
     }
 
     @Override

@@ -54,6 +54,16 @@ public record LearnedMacs<P>(ImmutableMap<MacAddress, Entry<P>> byMac) {
         return Optional.ofNullable(byMac.get(mac)).map(Entry::location);
     }
 
+    /** Whether an address is at this location already, or the location has fewer addresses than the limit. */
+    public boolean hasRoom(MacAddress mac, P place, int limit) {
+        return byMac.size() < limit
+                || locationOf(mac).equals(Optional.of(place))
+                || byMac.values().stream()
+                                .filter(each -> each.location().equals(place))
+                                .count()
+                        < limit;
+    }
+
     public LearnedMacs<P> learn(MacAddress mac, P place, Duration now) {
         return learn(ImmutableMap.of(mac, place), now);
     }

@@ -2,11 +2,9 @@ package io.fastdp.controller.forwarding.learning;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Maps;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,21 +14,18 @@ import java.util.Optional;
  * ReactiveFlowMatch}). The set is bounded, because a pod could otherwise create a flow for each of 65 536 EtherTypes and
  * each of many destination addresses. Frames beyond the limits are handled in user space and counted. Immutable.
  *
- * @param since when each flow was added
- * @param senders the source address of the frame that caused each flow
  * @param refused the number of frames that got no flow because a limit was reached
  * @param offender the last local sender that was refused although it had more than a few flows
  */
-public record ReactiveFlows(
-        ImmutableMap<ReactiveFlowMatch, Duration> since,
-        ImmutableMap<ReactiveFlowMatch, MacAddress> senders,
-        long refused,
-        Optional<Offender> offender) {
+public record ReactiveFlows(ImmutableMap<ReactiveFlowMatch, Origin> flows, long refused, Optional<Offender> offender) {
+    /** When a flow was added, and for which sender. */
+    public record Origin(Duration since, MacAddress sender) {}
+
     /** A local sender, and when its last frame was refused. */
     public record Offender(MacAddress mac, Duration at) {}
 
     /** None. */
-    static final ReactiveFlows NONE = new ReactiveFlows(ImmutableMap.of(), ImmutableMap.of(), 0, Optional.empty());
+    static final ReactiveFlows NONE = new ReactiveFlows(ImmutableMap.of(), 0, Optional.empty());
 
     /** After this time the next frame is a miss again. */
     static final Duration LIFETIME = Duration.ofMinutes(10);
@@ -58,35 +53,37 @@ public record ReactiveFlows(
 
     /** Addresses of other peers' containers whose frames from our bridge are dropped. */
     public ImmutableSet<MacAddress> forged() {
-        return since.keySet().stream()
+        return flows.keySet().stream()
                 .filter(ReactiveFlowMatch::isForged)
                 .map(flow -> flow.source().value())
                 .collect(ImmutableSet.toImmutableSet());
     }
 
-    /** Adds the flow for a frame from this source address, if there is room. */
+    /** Adds the flow for a frame from this sender, if there is room. */
     public ReactiveFlows with(ReactiveFlowMatch flow, MacAddress sender, Duration now) {
-        if (since.containsKey(flow)) {
+        if (flows.containsKey(flow)) {
             return this;
         }
         int excess = excess(flow);
         if (excess >= 0) {
-            boolean hasMany = Collections.frequency(senders.values(), sender) >= FEW;
+            boolean hasMany = flows.values().stream()
+                            .filter(each -> each.sender().equals(sender))
+                            .limit(FEW)
+                            .count()
+                    == FEW;
             if (hasMany || excess >= RESERVE || flow.isForged()) {
                 boolean offends = hasMany && flow.tunnel().isEmpty() && !flow.isForged();
                 return new ReactiveFlows(
-                        since, senders, refused + 1, offends ? Optional.of(new Offender(sender, now)) : offender);
+                        flows, refused + 1, offends ? Optional.of(new Offender(sender, now)) : offender);
             }
         }
-        return new ReactiveFlows(plus(since, flow, now), plus(senders, flow, sender), refused, offender);
-    }
-
-    private static <V> ImmutableMap<ReactiveFlowMatch, V> plus(
-            ImmutableMap<ReactiveFlowMatch, V> map, ReactiveFlowMatch flow, V value) {
-        return ImmutableMap.<ReactiveFlowMatch, V>builderWithExpectedSize(map.size() + 1)
-                .putAll(map)
-                .put(flow, value)
-                .buildOrThrow();
+        return new ReactiveFlows(
+                ImmutableMap.<ReactiveFlowMatch, Origin>builderWithExpectedSize(flows.size() + 1)
+                        .putAll(flows)
+                        .put(flow, new Origin(now, sender))
+                        .buildOrThrow(),
+                refused,
+                offender);
     }
 
     /** By how many flows the limits for this kind of flow are exceeded; negative if there is room. */
@@ -94,7 +91,7 @@ public record ReactiveFlows(
         Optional<PeerName> sender = flow.tunnel().map(ReactiveFlowMatch.OverlayPath::source);
         int same = 0;
         int remote = 0;
-        for (ReactiveFlowMatch known : since.keySet()) {
+        for (ReactiveFlowMatch known : flows.keySet()) {
             if (known.tunnel().isPresent()) {
                 remote++;
             }
@@ -111,17 +108,11 @@ public record ReactiveFlows(
 
     /** Removes expired flows. */
     public ReactiveFlows expire(Duration now) {
-        Map<ReactiveFlowMatch, Duration> left = new LinkedHashMap<>(since);
+        Map<ReactiveFlowMatch, Origin> left = new LinkedHashMap<>(flows);
         left.entrySet().removeIf(entry -> {
             Duration life = entry.getKey().isForged() ? FORGED_LIFETIME : LIFETIME;
-            return entry.getValue().plus(life).compareTo(now) <= 0;
+            return entry.getValue().since().plus(life).compareTo(now) <= 0;
         });
-        return left.size() == since.size()
-                ? this
-                : new ReactiveFlows(
-                        ImmutableMap.copyOf(left),
-                        ImmutableMap.copyOf(Maps.filterKeys(senders, left::containsKey)),
-                        refused,
-                        offender);
+        return left.size() == flows.size() ? this : new ReactiveFlows(ImmutableMap.copyOf(left), refused, offender);
     }
 }

@@ -7,13 +7,16 @@ import java.util.Optional;
 /**
  * Rate-limits the flooding of unknown unicast: frames for a MAC address that no reachable peer has. Such frames miss
  * the flow table and are flooded up to a limit. Beyond the limit, the kernel drops them for a while. Otherwise they
- * could fill the upcall queue, and the heartbeats in that queue would be lost. Immutable.
+ * could fill the upcall queue. Immutable.
  *
  * @param dropped destinations whose frames the kernel drops
  * @param floods the rate limit for the frames that are flooded
+ * @param reserve a further limit for all senders but the busiest one, so that it cannot lock them out
  */
-public record UnknownUnicastLimiter(TemporaryDrops<Destination> dropped, RateLimiter floods) {
-    static final UnknownUnicastLimiter NONE = new UnknownUnicastLimiter(TemporaryDrops.none(), RateLimiter.FULL);
+public record UnknownUnicastLimiter(
+        TemporaryDrops<Destination> dropped, RateLimiter floods, RateLimiter reserve, Busiest busiest) {
+    static final UnknownUnicastLimiter NONE = new UnknownUnicastLimiter(
+            TemporaryDrops.none(), RateLimiter.FULL, RateLimiter.FULL, new Busiest(MacAddress.ZERO, 0));
 
     public static final int LIMIT = 256;
 
@@ -23,6 +26,20 @@ public record UnknownUnicastLimiter(TemporaryDrops<Destination> dropped, RateLim
     /** Bursts are limited to 200 frames, so that a pod that sends to a missing address does not load every node. */
     private static final Duration FLOOD_BURST = Duration.ofMillis(200);
 
+    private static final Duration RESERVE_INTERVAL = Duration.ofMillis(10);
+
+    /** The sender of most recent frames, by the majority vote of Boyer and Moore. */
+    public record Busiest(MacAddress sender, int lead) {
+        private static final int MAX_LEAD = 64;
+
+        Busiest counting(MacAddress other) {
+            if (lead == 0 || other.equals(sender)) {
+                return new Busiest(other, Math.min(lead + 1, MAX_LEAD));
+            }
+            return new Busiest(sender, lead - 1);
+        }
+    }
+
     /**
      * An unknown destination.
      *
@@ -30,18 +47,28 @@ public record UnknownUnicastLimiter(TemporaryDrops<Destination> dropped, RateLim
      */
     public record Destination(MacAddress mac, boolean delivered) {}
 
-    /** Counts a flooded frame; empty if there were too many. */
-    public Optional<UnknownUnicastLimiter> flood(Duration now) {
-        return floods.spend(now, FLOOD_INTERVAL, FLOOD_BURST).map(left -> new UnknownUnicastLimiter(dropped, left));
+    /** Notes a frame, whether or not it is flooded. */
+    public UnknownUnicastLimiter counting(MacAddress sender) {
+        return new UnknownUnicastLimiter(dropped, floods, reserve, busiest.counting(sender));
+    }
+
+    /** Spends the budget for one flooded frame; empty if there were too many. */
+    public Optional<UnknownUnicastLimiter> flood(MacAddress sender, Duration now) {
+        Optional<RateLimiter> left = floods.spend(now, FLOOD_INTERVAL, FLOOD_BURST);
+        if (left.isPresent() || sender.equals(busiest.sender())) {
+            return left.map(it -> new UnknownUnicastLimiter(dropped, it, reserve, busiest));
+        }
+        return reserve.spend(now, RESERVE_INTERVAL, FLOOD_BURST)
+                .map(it -> new UnknownUnicastLimiter(dropped, floods, it, busiest));
     }
 
     /** Lets the kernel drop frames for a destination, if there is room. */
     public UnknownUnicastLimiter with(Destination destination, Duration now) {
-        return new UnknownUnicastLimiter(dropped.with(destination, LIMIT, now), floods);
+        return new UnknownUnicastLimiter(dropped.with(destination, LIMIT, now), floods, reserve, busiest);
     }
 
     /** Removes expired destinations. */
     public UnknownUnicastLimiter expire(Duration now) {
-        return new UnknownUnicastLimiter(dropped.expire(now), floods);
+        return new UnknownUnicastLimiter(dropped.expire(now), floods, reserve, busiest);
     }
 }

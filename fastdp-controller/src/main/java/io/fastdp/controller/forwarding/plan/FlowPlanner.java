@@ -328,7 +328,7 @@ public final class FlowPlanner {
         ReactiveFlowPolicy rules = new ReactiveFlowPolicy(state, builder);
         List<ReactiveFlowMatch> planned = new ArrayList<>();
         List<ReactiveFlowMatch> forged = new ArrayList<>();
-        for (ReactiveFlowMatch flow : state.learning().reactiveFlows().since().keySet()) {
+        for (ReactiveFlowMatch flow : state.learning().reactiveFlows().flows().keySet()) {
             if (flow.isForged()) {
                 forged.add(flow);
             } else if (planReactive(flow, rules)) {

@@ -24,7 +24,7 @@ class DatapathReleaseTest {
         try (OdpClient odp = OdpClient.open(new FakeOvsKernel())) {
             DatapathIndex datapath =
                     odp.datapaths().create("datapath", Set.of()).index();
-            odp.datapaths().dispatchUpcalls(datapath, List.of(7, 7));
+            odp.datapaths().setFeatures(datapath, Set.of(DatapathFeature.DISPATCH_UPCALL_PER_CPU), List.of(7, 7));
             FlowMatch forwards =
                     FlowMatch.builder().inPort(VportNumber.LOCAL).anyEthernet().build();
             FlowMatch heartbeats = FlowMatch.builder()

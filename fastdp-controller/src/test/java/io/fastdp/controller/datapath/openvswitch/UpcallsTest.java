@@ -130,7 +130,7 @@ class UpcallsTest {
         OdpEvents watch = OdpEvents.open(kernel);
         open.add(watch);
 
-        client().datapaths().dispatchUpcalls(datapath, List.of(7));
+        client().datapaths().setFeatures(datapath, Set.of(DatapathFeature.DISPATCH_UPCALL_PER_CPU), List.of(7));
 
         awaitOurs(watch);
     }

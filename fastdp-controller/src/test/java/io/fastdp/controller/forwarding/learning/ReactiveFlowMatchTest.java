@@ -261,18 +261,32 @@ public class ReactiveFlowMatchTest {
     @Test
     @Tag("slow")
     void flowsForFramesOfPodsAreLimitedAndOthersCounted() {
+        scene.attach(HERE);
         for (int type = 0x600; type <= 0xffff; type += 13) {
             scene.missed(tagged(type, 0x8100), HERE, AT_2);
         }
 
         ReactiveFlows rare = scene.state.learning().reactiveFlows();
-        assertThat(rare.since()).hasSize(ReactiveFlows.LOCAL_LIMIT);
+        assertThat(rare.flows()).hasSize(ReactiveFlows.LOCAL_LIMIT);
         assertThat(rare.refused()).isPositive();
         assertThat(rare.offender()).map(ReactiveFlows.Offender::mac).contains(HERE);
         assertThat(scene.missed(VLAN, 2, 2, 1, AT_2, HERE)).isEqualTo("frame -> br");
-        assertThat(scene.state.learning().reactiveFlows().since())
+        assertThat(scene.state.learning().reactiveFlows().flows())
                 .as("others have room of their own")
                 .hasSize(ReactiveFlows.LOCAL_LIMIT + 1);
+    }
+
+    @Test
+    @Tag("slow")
+    void containerThatVariesItsAddressLeavesTheReserveToOthers() {
+        scene.attach(HERE);
+        for (int i = 0; i < ReactiveFlows.LOCAL_LIMIT + ReactiveFlows.RESERVE; i++) {
+            scene.missed(tagged(0x900 + i, 0x8100), MacAddress.of(0x0277_0000_0000L + i), AT_2);
+        }
+
+        scene.missed(VLAN, HERE, AT_2);
+
+        assertThat(scene.state.learning().reactiveFlows().flows()).hasSize(ReactiveFlows.LOCAL_LIMIT + 1);
     }
 
     @Test
@@ -281,12 +295,12 @@ public class ReactiveFlowMatchTest {
             scene.missed(tagged(type, 0x8100), 2, 2, 1, AT_2, HERE);
         }
 
-        assertThat(scene.state.learning().reactiveFlows().since()).hasSize(ReactiveFlows.PEER_LIMIT);
+        assertThat(scene.state.learning().reactiveFlows().flows()).hasSize(ReactiveFlows.PEER_LIMIT);
         assertThat(scene.state.learning().reactiveFlows().refused()).isEqualTo(ReactiveFlows.PEER_LIMIT);
 
         scene.missed(tagged(0x5000, 0x8100), 2, 2, 1, ForwardingFixture.mac(2, 77), HERE);
 
-        assertThat(scene.state.learning().reactiveFlows().since())
+        assertThat(scene.state.learning().reactiveFlows().flows())
                 .as("another container of that peer uses the reserve")
                 .hasSize(ReactiveFlows.PEER_LIMIT + 1);
     }
@@ -344,6 +358,6 @@ public class ReactiveFlowMatchTest {
             scene.missed(AT_2, ForwardingFixture.mac(9, i));
         }
 
-        assertThat(scene.state.learning().reactiveFlows().since()).hasSize(ReactiveFlows.FORGED_LIMIT);
+        assertThat(scene.state.learning().reactiveFlows().flows()).hasSize(ReactiveFlows.FORGED_LIMIT);
     }
 }

@@ -34,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -98,8 +99,9 @@ class ContainerSharesIT {
         }
     }
 
+    /** {@link NeighbourShareIT} has the remaining resource. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NEIGHBOURS")
     void offenderIsNamedAndSuffersAlone(SharedResource resource) {
         Runnable misbehaviour = misbehaviour(resource);
 
@@ -128,6 +130,8 @@ class ContainerSharesIT {
             case DNS_CONNECTIONS -> "holds too many connections to the name server";
             case CONNTRACK -> "fills the conntrack table";
             case RARE_FRAMES -> "sends frames with too many different VLANs";
+            case MISSES -> "sends too many frames for which openvswitch has no flow";
+            case NEIGHBOURS -> "fills the neighbour table";
             case MAC_ADDRESSES -> "sends from too many MAC addresses";
         };
     }
@@ -155,6 +159,11 @@ class ContainerSharesIT {
                             300,
                             each -> towardsRemote + own + "81000005%04x".formatted(0x1000 + (first + each) % 0x7000));
                 };
+            case MISSES -> {
+                sendToUnknownAddresses(own);
+                yield () -> {};
+            }
+            case NEIGHBOURS -> throw new IllegalArgumentException();
             case MAC_ADDRESSES ->
                 () -> {
                     int first = 300 * rounds[0]++;
@@ -217,6 +226,53 @@ class ContainerSharesIT {
             }
             return count;
         });
+    }
+
+    /** Sends up to 10 000 frames a second, each to a new MAC address, until the container is detached. */
+    private void sendToUnknownAddresses(String source) {
+        String device = offender.device();
+        LinkIndex card = Lab.routing(
+                offender.toString(),
+                route -> route.links().get(device).orElseThrow().index());
+        NeighbourSocket socket = lab.inside(offender.toString(), () -> NeighbourSocket.ofArp(card, device));
+        sockets.add(socket);
+        int[] sent = {0};
+        untilClosed(() -> {
+            for (int i = 0; i < 100; i++) {
+                byte[] header = HexFormat.of().parseHex("0278%08x".formatted(sent[0]++) + source + "0800");
+                socket.send(ByteBuffer.allocate(64).put(header).array(), card);
+            }
+            Await.pause(Duration.ofMillis(10));
+        });
+    }
+
+    @Test
+    void oneContainerCannotFillTheForwardingTable() {
+        Runnable misbehaviour = misbehaviour(SharedResource.MAC_ADDRESSES);
+        Await.until("the limit", Lab.COMMAND_LIMIT, this::describe, () -> {
+            misbehaviour.run();
+            return cluster.node(1)
+                    .run("nft", "list", "table", "bridge", "fastdp-shares")
+                    .succeeded();
+        });
+        long before = learntAddresses();
+
+        for (int round = 0; round < 15; round++) {
+            misbehaviour.run();
+        }
+
+        assertThat(learntAddresses() - before).isBetween(1L, 2048L);
+        offender.awaitPing(remote, cluster::logs);
+    }
+
+    private long learntAddresses() {
+        return cluster.node(1)
+                .run("bridge", "fdb", "show", "br", "weave")
+                .orFail()
+                .output()
+                .lines()
+                .filter(line -> line.startsWith("02:77:"))
+                .count();
     }
 
     private void assertThatTheBystanderWorks() {

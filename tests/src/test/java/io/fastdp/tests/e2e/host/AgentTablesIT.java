@@ -64,7 +64,7 @@ class AgentTablesIT {
         NONE,
         /** The table needs WireGuard. {@code TwoHomesIT} saves and deletes it. */
         WIREGUARD,
-        /** The table exists only while conntrack is crowded, and ends with the agent. {@code ContainerSharesIT} causes that. */
+        /** The table exists only while a container exceeds its share, and ends with the agent. {@code ContainerSharesIT} causes that. */
         CROWDED,
         /** Only a relay has the table. {@code BroadcastLoopIT} saves it, and tries to delete it. */
         RELAY
@@ -100,7 +100,7 @@ class AgentTablesIT {
             case JOINED, STANDBY, GUEST_MTU, GATEWAY, ROUTED -> Setup.GUESTS;
             case DIRECT_ON_BRIDGE -> Setup.NONE;
             case SPLIT_HORIZON -> Setup.RELAY;
-            case CONNTRACK -> Setup.CROWDED;
+            case CONNTRACK, SHARES -> Setup.CROWDED;
             case WIREGUARD -> Setup.WIREGUARD;
         };
     }

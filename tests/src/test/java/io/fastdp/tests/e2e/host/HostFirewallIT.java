@@ -48,6 +48,12 @@ class HostFirewallIT {
             aServiceAnswersAsItself(node, pod);
             podReachesTheOutsideMasqueraded(outside, pod, agent);
             theOutsideReachesThePodAsItself(node, outside, pod);
+            // The guard of the members' ports adds the exposed address some seconds later.
+            Await.until(
+                    "complete rules",
+                    LIMIT,
+                    () -> rules(node),
+                    () -> rules(node).contains("-d " + gateway + "/32"));
             aFlushIsRepaired(node, agent, pod, outside);
             aHeldLockDelaysOnlyRules(node, agent, pod, outside);
             Agent next = aRestartExposesTheSame(node, agent);
@@ -129,7 +135,7 @@ class HostFirewallIT {
             Await.until(
                     "rules after " + flush,
                     LIMIT,
-                    () -> rules(node) + agent.log(),
+                    () -> rules(node) + "which were:\n" + before + agent.log(),
                     () -> repairs(agent) > repairs && rules(node).equals(before));
         }
         podReachesTheOutsideMasqueraded(outside, pod, agent);

@@ -1,4 +1,4 @@
-package io.fastdp.diagnostics.host;
+package io.fastdp.controller.host;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
@@ -13,8 +13,9 @@ import java.util.Map;
 
 /** Reads the statistics in {@code /proc/net} of the calling thread's network namespace. A file that the kernel lacks is empty. */
 public final class ProtocolCounters {
-    static final Path DIRECTORY = Path.of("/proc/thread-self/net");
-    static final Splitter COLUMNS = Splitter.on(CharMatcher.anyOf(" \t:")).omitEmptyStrings();
+    private static final Path DIRECTORY = Path.of("/proc/thread-self/net");
+    private static final Splitter COLUMNS =
+            Splitter.on(CharMatcher.anyOf(" \t:")).omitEmptyStrings();
 
     private ProtocolCounters() {}
 
@@ -36,14 +37,20 @@ public final class ProtocolCounters {
 
     /** Returns the counters that all namespaces share, such as {@code arp_cache table_fulls}, or none outside the initial one. */
     public static Map<String, Long> readShared() throws IOException {
+        Map<String, Long> all = ofNeighbourTables();
+        if (Sysctl.read("core/netdev_max_backlog").isPresent()) {
+            rows("softnet_stat").forEach(row -> add("softnet ", List.of("processed", "dropped"), row, 16, all));
+        }
+        return all;
+    }
+
+    /** Returns that part of {@link #readShared}. */
+    public static Map<String, Long> ofNeighbourTables() throws IOException {
         Map<String, Long> all = new HashMap<>();
         for (String table : List.of("arp_cache", "ndisc_cache")) {
             // A line of names is followed by a line for each CPU.
             List<List<String>> rows = rows("stat/" + table);
             rows.stream().skip(1).forEach(row -> add(table + " ", rows.get(0), row, 16, all));
-        }
-        if (Sysctl.read("core/netdev_max_backlog").isPresent()) {
-            rows("softnet_stat").forEach(row -> add("softnet ", List.of("processed", "dropped"), row, 16, all));
         }
         return all;
     }
