@@ -182,3 +182,14 @@ groups:
         annotations:
           summary: "The background task {{ $labels.task }} keeps failing on {{ $labels.instance }}"
           description: "see the agent's log: 'journalctl -u fastdp', or 'kubectl logs' on Kubernetes"
+
+      # This covers every problem of the status that has no alert of its own.
+      - alert: FastdpProblem
+        expr: |
+          fastdp_problems{code!~"connection_failed|packet_loss|ipam_owner_unreachable|pods_refused|policies_not_enforced|fixed_range_mismatch"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The agent at {{ $labels.instance }} reports the problem {{ $labels.code }}; 'fastdp doctor' explains it"
+          description: "see the agent's log: 'journalctl -u fastdp', or 'kubectl logs' on Kubernetes"

@@ -17,6 +17,9 @@ spec:
       name: {{ $name }}
   podMetricsEndpoints:
     - port: metrics
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_node_name]
+          targetLabel: node
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -107,3 +107,15 @@ tests:
         eval_time: 10h
         exp_samples:
           - {labels: '{alertname="FastdpAgentAway",instance="gone"}', value: 1}
+  # A full disk and a kernel without ESP have no alerts of their own. A failed connection has.
+  - interval: 1m
+    input_series:
+      - {series: 'fastdp_problems{instance="a",code="state_not_saved"}', values: '1x60'}
+      - {series: 'fastdp_problems{instance="a",code="sleeve_fallback"}', values: '1x60'}
+      - {series: 'fastdp_problems{instance="b",code="connection_failed"}', values: '1x60'}
+      - {series: 'fastdp_problems{instance="b",code="other"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="FastdpProblem",instance="a"}', value: 2}

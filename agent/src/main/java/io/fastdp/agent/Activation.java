@@ -62,6 +62,7 @@ record Activation(AgentContext agent, AgentCore core) {
                                         host.attacher(), host.attached().lastPublished()));
         agent.features.start(node);
         core.mesh().start();
+        core.forwarding().members().addListener(core.mesh()::admissionChanged);
         agent.features.instances().forEach(Feature.Instance::onMeshStarted);
         core.mesh().connectWhenKnown(targets).thenAccept(errors -> errors.forEach(this::reportInvalidTarget));
     }

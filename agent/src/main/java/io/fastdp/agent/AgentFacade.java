@@ -131,8 +131,8 @@ final class AgentFacade implements AgentControl {
     }
 
     @Override
-    public void forget(List<String> peers) {
-        agent.get().ifPresent(running -> running.core().mesh().forget(peers));
+    public CompletionStage<List<String>> forget(List<String> peers) {
+        return ask(running -> running.core().mesh().forget(peers));
     }
 
     @Override

@@ -4,7 +4,11 @@ import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.HostServices;
 import io.fastdp.agent.components.NodeDevices;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.agent.http.HttpApi;
+import io.fastdp.agent.http.NetworkCheck;
+import io.fastdp.agent.nodes.NodeSummary;
+import io.fastdp.agent.nodes.NodeSurvey;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.startup.AdoptedState;
@@ -36,7 +40,9 @@ final class AgentStartup {
         DoctorRpcHandler findings = new DoctorRpcHandler(
                 DiagnosticsAssembly.doctor(agent.config, agent.kernel, agent.extension, facade),
                 agent.config.ipam().isolation().isOn());
-        HttpApi api = agent.parts.add(HttpApi.open(agent.config.listeners(), facade, findings::findings));
+        NodeSurvey survey = new NodeSurvey(facade, NetworkFlags.binding(agent.config.networkFlags()));
+        HttpApi api = agent.parts.add(
+                HttpApi.open(agent.config.listeners(), facade, new NetworkCheck(findings, facade, survey)));
         agent.parts.add(succession::afterStop);
         requireFreePort(agent.config.mesh());
 
@@ -45,6 +51,7 @@ final class AgentStartup {
         published.set(running);
 
         api.startSampling();
+        core.host().rpc().register(NodeSummary.KIND, (requester, request) -> survey.summary());
         DiagnosticsAssembly.registerRpcHandlers(
                 agent.config,
                 agent.kernel,

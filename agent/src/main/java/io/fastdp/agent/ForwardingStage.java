@@ -76,7 +76,7 @@ final class ForwardingStage {
         EndpointGossip gossip = endpointGossip(adopted);
         Mesh mesh = mesh(initial.live().self(), overlay);
         Members members = agent.parts.add(members(adopted));
-        mesh.restrictTo(members);
+        members.follow(mesh);
         KnownPeers known = KnownPeers.follow(mesh, adopted.knownPeers());
         StateWriter writer = agent.parts.add(new StateWriter(agent.stateFile, gossip, known, agent.problems));
         agent.parts.add(mesh);
@@ -113,6 +113,7 @@ final class ForwardingStage {
                         loop::state, agent.kernelCounters, dataPath, sleeve, agent.queue, moves, overlay::renewals),
                 () -> {
                     gossip.leave(channel);
+                    members.remove(agent.self);
                     agent.features.instances().forEach(Feature.Instance::leave);
                     writer.delete();
                 });
@@ -122,7 +123,7 @@ final class ForwardingStage {
         MeshOptions options = agent.config.mesh();
         StateFile file =
                 new StateFile(AgentFile.MEMBERS.path(agent.config.identity().dbPrefix()));
-        Members members = new Members(options, file, adopted.saved(), agent.clock, agent.problems);
+        Members members = new Members(agent.self, options, file, adopted.saved(), agent.clock, agent.problems);
         if (devices.store().filter(AllocationStore::followsWeaveNet).isPresent()) {
             List<String> targets = adopted.savedTargets().orElse(List.of());
             members.inherit(WeaveNetNeighbours.find(agent.kernel, options.port(), targets));

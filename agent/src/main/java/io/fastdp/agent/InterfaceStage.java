@@ -102,6 +102,7 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
                 new RouterCollector(
                         core.mesh(),
                         forwarding.known(),
+                        forwarding.members(),
                         forwarding.loop()::state,
                         agent.clock,
                         core.devices().dataPath(),

@@ -1,5 +1,6 @@
 package io.fastdp.agent;
 
+import com.google.common.collect.Sets;
 import io.fastdp.agent.components.AgentCore;
 import io.fastdp.agent.components.Forwarding;
 import io.fastdp.agent.components.HostBridge;
@@ -32,6 +33,7 @@ import java.util.Set;
 
 /** Schedules the periodic repairs and scans of a running agent. They run on the kernel scheduler's thread. */
 final class Maintenance {
+    private static final Duration DEPARTURE_INTERVAL = Duration.ofSeconds(2);
     private static final Duration LIST_INTERVAL = Duration.ofSeconds(10);
     private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(1);
     private static final Duration WEAVE_PEERS_INTERVAL = Duration.ofSeconds(10);
@@ -116,6 +118,13 @@ final class Maintenance {
                 "held peers",
                 new HeldPeerRedialler(loop::state, agent.clock, mesh::networkChanged)::run);
         scheduler.every(Members.EXPIRY_INTERVAL, "members' addresses", forwarding.members()::expire);
+        scheduler.every(
+                DEPARTURE_INTERVAL,
+                "departed members",
+                () -> forwarding.members().onDeclaredGone(departed()));
+        forwarding
+                .revoker()
+                .watch(() -> Sets.union(departed(), forwarding.members().removed()));
         scheduler.every(PRUNE_INTERVAL, "stale announcements", () -> {
             RoutingTable now = loop.state().routingTable();
             forwarding.gossip().prune(peer -> now.peer(peer).isEmpty());
@@ -126,6 +135,15 @@ final class Maintenance {
                             || announcing.contains(peer)
                             || mesh.view().topology().peer(peer).isPresent());
         });
+    }
+
+    /** The peers that Kubernetes or an earlier release has declared gone, and those of such a release that have left. */
+    private Set<PeerName> departed() {
+        Set<PeerName> gone = forwarding
+                .allocator()
+                .map(it -> it.status().problems().declaredGone())
+                .orElse(Set.of());
+        return Sets.union(gone, loop.state().endpoints().departed());
     }
 
     private void watchShares() {
@@ -147,7 +165,6 @@ final class Maintenance {
                 "Weave Net peers",
                 () -> addresses.reportWeavePeers(
                         mesh.view(), forwarding.gossip().claims(), agent.clock.get()));
-        forwarding.revoker().watch(() -> addresses.host().status().problems().declaredGone());
         new AllocatorWatchdog(addresses.host()::isBroken, agent.restart(mesh)).watch(scheduler);
         addresses.watchBridge(scheduler, host.gateway(), host.attacher(), host.attached(), devices.services());
     }

@@ -4,8 +4,8 @@ import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -127,13 +127,16 @@ final class PeerDirectory {
         return weaveNetPeers.contains(peer);
     }
 
-    /** The peer with this nickname, the lowest name of several; else the peer with this name. */
+    /** The known peer with this name; else the only peer with this nickname; else any peer with this name. */
     Optional<PeerName> find(String text) {
-        Optional<PeerName> byNickName = Stream.concat(nickNames.entrySet().stream(), restored.entrySet().stream())
+        Optional<PeerName> byName = parse(text);
+        List<PeerName> byNickName = Stream.concat(nickNames.entrySet().stream(), restored.entrySet().stream())
                 .filter(entry -> entry.getValue().equals(text))
                 .map(Map.Entry::getKey)
-                .min(Comparator.naturalOrder());
-        return byNickName.or(() -> parse(text));
+                .distinct()
+                .toList();
+        boolean isKnown = byName.filter(peer -> !nickName(peer).isEmpty()).isPresent();
+        return byNickName.size() == 1 && !isKnown ? Optional.of(byNickName.get(0)) : byName;
     }
 
     private static Optional<PeerName> parse(String text) {

@@ -1,12 +1,13 @@
 package io.fastdp.mesh;
 
+import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides by their addresses which hosts may connect to a {@link Mesh}. The mesh resets a stream from any other address
+ * Knows the members of a {@link Mesh}, and decides by their addresses which hosts may connect. The mesh resets a stream from any other address
  * before it sends a byte, and dials no such address that a peer has announced as its own. All methods are called on the
  * mesh loop, and must not block.
  */
@@ -30,4 +31,34 @@ public interface Admission {
 
     /** A dialled peer has reset the stream before its first byte, as one does that does not admit this host. */
     default void onRefusedByPeer() {}
+
+    /** The addresses of the members that are not in the mesh. With discovery, a few at a time are dialled, and may fail silently. */
+    default Map<InetAddress, PeerName> absentMembers() {
+        return Map.of();
+    }
+
+    /** Whether this peer may answer a dial although the topology does not have it. */
+    default boolean isMember(PeerName peer) {
+        return false;
+    }
+
+    /** Whether the host with this address, or with this name that has none, has left for good. It is neither dialled nor listed. */
+    default boolean hasLeft(String host) {
+        return false;
+    }
+
+    /** Whether a member that had this address is connected at another one. A failure to dial it is then no fault. */
+    default boolean hasMoved(InetAddress address) {
+        return false;
+    }
+
+    /** {@link Mesh#connect} has named a peer with this address. */
+    default void onConnect(InetAddress address) {}
+
+    /** {@link Mesh#forget} has named this address or host name. Returns whether it is a member's. */
+    default boolean onForget(String host) {
+        return false;
+    }
+
+    default void onDialFailed(InetAddress address, ConnectionFailure failure) {}
 }

@@ -24,6 +24,7 @@ import io.fastdp.mesh.wire.IntroductionSettings;
 import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.mesh.wire.ProtocolMessage;
 import io.fastdp.mesh.wire.SessionKey;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -181,7 +182,11 @@ final class ConnectionManager implements PeerConnection.Owner {
             return;
         }
         log.info("->[{}] connection accepted", Addresses.text(stream.remote()));
-        open(stream, new ConnectionAttempt(false, true, passwords.newestFirst(), Optional.empty(), (code, text) -> {}));
+        open(stream, new ConnectionAttempt(false, true, passwords.newestFirst(), Optional.empty(), (code, text) -> {
+            if (code == ConnectionFailure.PASSWORD) {
+                dependencies.outcomes().refusedPassword(stream.remote().getAddress());
+            }
+        }));
     }
 
     void open(ByteStream stream, ConnectionAttempt attempt) {
@@ -260,7 +265,8 @@ final class ConnectionManager implements PeerConnection.Owner {
             return false;
         }
         if (!handshake.attempt().mayBeUnknown()
-                && dependencies.peers().topology().peer(remote.name()).isEmpty()) {
+                && dependencies.peers().topology().peer(remote.name()).isEmpty()
+                && !dependencies.outcomes().isMember(remote.name())) {
             String address = Addresses.text(link.connection().remoteAddress());
             link.connection().close(CloseReason.ERROR, "unknown peer " + remote.id() + " at " + address);
             return false;
@@ -462,6 +468,12 @@ final class ConnectionManager implements PeerConnection.Owner {
 
     /** Gets the outcomes of dialled connections. */
     interface DialOutcomes {
+        /** Whether this peer may answer a dial although the topology does not have it. */
+        boolean isMember(PeerName peer);
+
+        /** An accepted connection has failed because of its password. */
+        void refusedPassword(InetAddress source);
+
         void connected(InetSocketAddress address, PeerName remote);
 
         void failed(InetSocketAddress address, ConnectionFailure failure, String text);

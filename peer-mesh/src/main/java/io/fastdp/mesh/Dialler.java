@@ -10,9 +10,12 @@ import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.Password;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -60,8 +63,11 @@ final class Dialler implements ConnectionManager.DialOutcomes {
     private final Map<InetSocketAddress, Attempt> connecting = new LinkedHashMap<>();
 
     private final RateLimit changes;
+    private final boolean discovers;
+    private final MemberRotation rotation;
     private List<ConnectionMaker.Hint> lanHints = List.of();
     private List<ConnectionMaker.Hint> tunnelHints = List.of();
+    private List<ConnectionMaker.Hint> memberHints = List.of();
     private boolean changePending;
     private Duration routesSince = Duration.ZERO;
     private MeshScheduler.@Nullable Timer wakeUp;
@@ -86,12 +92,19 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         this.names = new DirectPeerResolver(environment.resolver());
         this.unknown = new UnresolvedPeers(scheduler, this::lookUp);
         this.changes = new RateLimit(CHANGES_IN_A_BURST, CHANGE_REFILL, scheduler.uptime());
+        this.discovers = config.discovery();
+        this.rotation = new MemberRotation(environment.random());
         this.maker = new ConnectionMaker(
                 new ConnectionMaker.Settings(
                         config.identity().name(), config.port(), config.discovery(), config.connectionLimit()),
                 environment.random());
         maker.routesBy(address -> routes.computeIfAbsent(address, transport::hasRoute));
-        maker.admitsBy(address -> dependencies.admission().get().admits(address));
+        maker.admitsBy(address -> admission().admits(address));
+        maker.leftBy(address -> admission().hasLeft(address.getHostAddress()));
+    }
+
+    private Admission admission() {
+        return dependencies.admission().get();
     }
 
     static InetAddress anyAddress() {
@@ -160,10 +173,55 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         }
     }
 
-    void forget(Collection<String> given) {
-        unknown.remove(given);
-        maker.forget(given);
+    /** Adds direct peers at the operator's request, which outweighs an earlier departure. */
+    void connectOnRequest(Collection<DirectPeer> peers, boolean replace) {
+        if (replace) {
+            maker.resolvedPeers().forEach(this::forgetMember);
+        }
+        peers.forEach(peer -> peer.addresses().forEach(admission()::onConnect));
+        connect(peers, replace);
+    }
+
+    /** Returns those of the texts that match neither a direct peer nor a member. */
+    List<String> forget(Collection<String> given) {
+        List<String> unmatched = new ArrayList<>();
+        for (String text : given) {
+            List<DirectPeer> resolved = maker.resolvedPeers().stream()
+                    .filter(peer -> matches(text, peer.given(), peer.addresses()))
+                    .toList();
+            List<String> unresolved = unknown.given().stream()
+                    .filter(peer -> matches(text, peer, List.of()))
+                    .toList();
+            maker.forget(resolved.stream().map(DirectPeer::given).toList());
+            unknown.remove(unresolved);
+            resolved.forEach(this::forgetMember);
+            DirectPeerResolver.HostPort typed = DirectPeerResolver.HostPort.of(text);
+            boolean isMember = portOf(typed).equals(Integer.toString(listening))
+                    && admission().onForget(typed.host());
+            if (!isMember && resolved.isEmpty() && unresolved.isEmpty()) {
+                unmatched.add(text);
+            }
+        }
         evaluateSoon();
+        return unmatched;
+    }
+
+    private void forgetMember(DirectPeer peer) {
+        peer.addresses().forEach(address -> admission().onForget(address.getHostAddress()));
+    }
+
+    /** A text without a port matches every port, and an address matches the names that have it. */
+    private boolean matches(String text, String peer, List<InetAddress> addresses) {
+        DirectPeerResolver.HostPort wanted = DirectPeerResolver.HostPort.of(text);
+        DirectPeerResolver.HostPort known = DirectPeerResolver.HostPort.of(peer);
+        byte[] literal = NetUtil.createByteArrayFromIpAddressString(wanted.host());
+        boolean isHost = wanted.host().equalsIgnoreCase(known.host())
+                || addresses.stream().anyMatch(each -> Arrays.equals(each.getAddress(), literal));
+        return isHost && (wanted.port().isEmpty() || portOf(wanted).equals(portOf(known)));
+    }
+
+    private String portOf(DirectPeerResolver.HostPort peer) {
+        return peer.port().orElse(Integer.toString(listening));
     }
 
     void setLanAddresses(List<ConnectionMaker.Hint> addresses) {
@@ -180,9 +238,31 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         updateHints();
     }
 
+    private void recallMembers(Duration now) {
+        List<ConnectionMaker.Hint> absent = new ArrayList<>();
+        admission()
+                .absentMembers()
+                .forEach((address, peer) -> absent.add(
+                        new ConnectionMaker.Hint(new InetSocketAddress(address, listening), Optional.of(peer), false)));
+        List<ConnectionMaker.Hint> selected = new ArrayList<>(
+                rotation.select(absent, dependencies.peers().topology().peers().size(), now));
+        // A host that was installed anew has the address of the member that it was.
+        selected.removeIf(
+                hint -> !memberHints.contains(hint) && isOwn(hint.address().getAddress()));
+        if (!selected.equals(memberHints)) {
+            memberHints = selected;
+            updateHints();
+        }
+    }
+
+    private boolean isOwn(InetAddress address) {
+        return transport.sourceFor(address).equals(Optional.of(address));
+    }
+
     private void updateHints() {
-        List<ConnectionMaker.Hint> all =
-                Stream.concat(lanHints.stream(), tunnelHints.stream()).toList();
+        List<ConnectionMaker.Hint> all = Stream.of(memberHints, lanHints, tunnelHints)
+                .flatMap(List::stream)
+                .toList();
         for (InetSocketAddress added : maker.hint(all, scheduler.uptime())) {
             // A connect from the time of an earlier hint would wait for the kernel's next SYN.
             Optional.ofNullable(connecting.get(added)).ifPresent(attempt -> dial(attempt.dial));
@@ -218,12 +298,24 @@ final class Dialler implements ConnectionManager.DialOutcomes {
     }
 
     List<String> directPeers() {
-        return Stream.concat(maker.directPeers().stream(), unknown.given().stream())
+        return Stream.concat(maker.directPeers().stream(), unresolvedPeers().stream())
+                .toList();
+    }
+
+    private List<String> unresolvedPeers() {
+        return unknown.given().stream()
+                .filter(peer -> !admission().hasLeft(Mesh.hostOf(peer)))
                 .toList();
     }
 
     List<ConnectionMaker.Pending> pending() {
-        return Stream.concat(maker.pending().stream(), unknown.pending(listening).stream())
+        return Stream.concat(
+                        maker.pending().stream()
+                                .filter(each ->
+                                        !admission().hasMoved(each.address().getAddress())),
+                        unknown.pending(listening).stream()
+                                .filter(each ->
+                                        !admission().hasLeft(each.address().getHostString())))
                 .toList();
     }
 
@@ -260,12 +352,15 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         List<ConnectionMaker.Live> live = dependencies.links().get().live();
         List<ConnectionMaker.Dial> dials =
                 maker.evaluate(now, dependencies.peers().topology().peers(), live, live.size());
-        dependencies.admission().get().onAddresses(maker.namedAddresses(), seenAddresses());
+        admission().onAddresses(maker.namedAddresses(), seenAddresses());
         dials.forEach(this::dial);
+        if (discovers) {
+            recallMembers(now);
+        }
         sleep(now);
         dependencies.changed().run();
         reportTargets(new MeshEvent.TargetsChanged(
-                directPeers(), maker.promising() + unknown.given().size()));
+                directPeers(), maker.promising() + unresolvedPeers().size()));
     }
 
     private Map<PeerName, Set<InetAddress>> seenAddresses() {
@@ -288,7 +383,8 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         if (wakeUp != null) {
             wakeUp.cancel();
         }
-        Optional<Duration> next = maker.nextTry();
+        Optional<Duration> next = Stream.concat(maker.nextTry().stream(), rotation.nextTurn().stream())
+                .min(Duration::compareTo);
         if (next.isPresent()) {
             Duration delay = next.get().minus(now);
             boolean heldBack = delay.isNegative() || delay.isZero();
@@ -367,8 +463,9 @@ final class Dialler implements ConnectionManager.DialOutcomes {
     @Override
     public void failed(InetSocketAddress address, ConnectionFailure failure, String text) {
         if (failure == ConnectionFailure.NOT_ADMITTED) {
-            dependencies.admission().get().onRefusedByPeer();
+            admission().onRefusedByPeer();
         }
+        admission().onDialFailed(address.getAddress(), failure);
         lookUpAgain(address);
         maker.failed(address, scheduler.uptime(), text);
         maker.classify(address, failure);
@@ -387,6 +484,22 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         maker.duplicate(address, remote, scheduler.uptime(), text);
         maker.classify(address, ConnectionFailure.DUPLICATE);
         evaluateSoon();
+    }
+
+    @Override
+    public boolean isMember(PeerName peer) {
+        return admission().isMember(peer);
+    }
+
+    /** Only a dial shows which host has the other password, and the next one may be minutes away. */
+    @Override
+    public void refusedPassword(InetAddress source) {
+        InetSocketAddress address = new InetSocketAddress(source, listening);
+        if (memberHints.stream().anyMatch(hint -> hint.address().equals(address))
+                && !maker.failure(address).equals(Optional.of(ConnectionFailure.PASSWORD))) {
+            maker.retryNow(address, scheduler.uptime());
+            evaluateSoon();
+        }
     }
 
     @Override

@@ -124,7 +124,7 @@ public final class Mesh implements AutoCloseable {
         directPeers
                 .resolve(List.copyOf(peers))
                 .thenAccept(resolved -> transport.scheduler().execute(() -> {
-                    loop.connect(resolved.peers(), replace);
+                    loop.connectOnRequest(resolved.peers(), replace);
                     errors.complete(resolved.errors());
                 }));
         return errors;
@@ -141,7 +141,7 @@ public final class Mesh implements AutoCloseable {
         directPeers
                 .resolve(List.copyOf(peers))
                 .thenAccept(resolved -> transport.scheduler().execute(() -> {
-                    loop.connect(resolved.peers(), false);
+                    loop.connect(resolved.peers());
                     loop.connectWhenKnown(resolved.unknown());
                     errors.complete(resolved.invalid());
                 }));
@@ -161,10 +161,19 @@ public final class Mesh implements AutoCloseable {
         return DirectPeerResolver.HostPort.of(peer).host();
     }
 
-    /** Stops dialling these direct peers, given as to {@link #connect}. Live connections stay. */
-    public void forget(Collection<String> peers) {
+    /**
+     * Stops dialling these direct peers and members. One without a port matches every port. Live connections stay.
+     *
+     * @return those that match nothing. Completes on the mesh loop
+     */
+    public CompletionStage<List<String>> forget(Collection<String> peers) {
         List<String> given = List.copyOf(peers);
-        transport.scheduler().execute(() -> loop.forget(given));
+        return CompletableFuture.supplyAsync(() -> loop.forget(given), transport.scheduler()::execute);
+    }
+
+    /** Reports that the {@link Admission} may now give other answers; after {@link #start}. */
+    public void admissionChanged() {
+        transport.scheduler().execute(loop::admissionChanged);
     }
 
     /**

@@ -196,9 +196,15 @@ final class MeshLoop implements MeshTransport.Acceptor {
         channels.start();
     }
 
-    void connect(Collection<DirectPeer> direct, boolean replace) {
+    void connect(Collection<DirectPeer> direct) {
         if (!stopped) {
-            dialler.connect(direct, replace);
+            dialler.connect(direct, false);
+        }
+    }
+
+    void connectOnRequest(Collection<DirectPeer> direct, boolean replace) {
+        if (!stopped) {
+            dialler.connectOnRequest(direct, replace);
         }
     }
 
@@ -208,10 +214,12 @@ final class MeshLoop implements MeshTransport.Acceptor {
         }
     }
 
-    void forget(Collection<String> given) {
-        if (!stopped) {
-            dialler.forget(given);
-        }
+    List<String> forget(Collection<String> given) {
+        return stopped ? List.of() : dialler.forget(given);
+    }
+
+    void admissionChanged() {
+        dialler.evaluateSoon();
     }
 
     void restrictTo(Admission next) {

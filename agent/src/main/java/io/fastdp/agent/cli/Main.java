@@ -35,6 +35,7 @@ import io.fastdp.agent.cli.node.HandBackCommand;
 import io.fastdp.agent.cli.node.IpamRingCommands;
 import io.fastdp.agent.cli.node.KubeRemoveCommand;
 import io.fastdp.agent.cli.node.NewPasswordCommand;
+import io.fastdp.agent.cli.node.NodesCommand;
 import io.fastdp.agent.cli.node.ResetCommand;
 import io.fastdp.agent.cli.node.ServiceCommand;
 import io.fastdp.agent.feature.Features;
@@ -190,6 +191,7 @@ public final class Main {
         return switch (command) {
             case LAUNCH -> launch(arguments);
             case STATUS -> status(arguments);
+            case NODES -> new NodesCommand(client(), console).run(arguments);
             case REPORT -> agent().report(arguments);
             case CONNECT -> agent().connect(arguments);
             case FORGET -> agent().forget(arguments);

@@ -7,6 +7,7 @@ import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.http.WebPageFindings.NodeCheck;
 import io.fastdp.agent.http.template.Template;
 import io.fastdp.agent.http.template.TemplateException;
+import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.text.StatusText;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -36,6 +38,7 @@ final class ApiRouter {
     private final ControlHandler actions;
     private final MetricsHistory history = new MetricsHistory();
     private final WebPage web;
+    private final NodeCheck nodeCheck;
     private final ApiAccess access;
     private final BrowserGuard browsers;
     private final AtomicLong requests = new AtomicLong();
@@ -51,7 +54,8 @@ final class ApiRouter {
                 nodeCheck,
                 work -> Threads.start("fastdp-doctor", work),
                 () -> Duration.ofNanos(System.nanoTime() - start));
-        this.web = new WebPage(agent, history, findings);
+        this.nodeCheck = nodeCheck;
+        this.web = new WebPage(agent, history, findings, nodeCheck, new AtomicReference<>(NodeTable.EMPTY));
     }
 
     ApiAccess access() {
@@ -73,6 +77,11 @@ final class ApiRouter {
     CompletionStage<ApiResponse> handle(ListenerRole surface, ApiRequest request) {
         requests.incrementAndGet();
         String path = request.path();
+        if (surface.offersControl()
+                && PeerRemovalHandler.handles(path)
+                && agent.addresses().isPresent()) {
+            return new PeerRemovalHandler(agent, agent.addresses().get()).answer(request);
+        }
         if (surface.offersControl() && IpamHandler.handles(path)) {
             return agent.addresses()
                     .map(addresses -> IpamHandler.answer(
@@ -151,6 +160,7 @@ final class ApiRouter {
             case "/status" ->
                 request.prefersHtml() ? readOnly(request, web::page) : page(request, StatusText::overview);
             case "/status/page" -> readOnly(request, web::data);
+            case NodeTable.PATH -> request.reads() ? nodes() : completedFuture(ApiResponse.wrongMethod());
             case "/status/targets" -> page(request, StatusText::targets);
             case "/status/connections" -> page(request, StatusText::connections);
             case "/status/peers" -> readOnly(request, this::peers);
@@ -167,6 +177,14 @@ final class ApiRouter {
             AgentStatus status = agent.status(); // read once, so that status code and text agree
             return ApiResponse.text(status.ready() ? 200 : 503, text.apply(status));
         });
+    }
+
+    private CompletionStage<ApiResponse> nodes() {
+        return nodeCheck
+                .nodes()
+                .thenApply(table -> table.nodes().isEmpty()
+                        ? ApiResponse.starting()
+                        : new ApiResponse(200, ApiResponse.JSON, JsonWriter.compact(table) + "\n"));
     }
 
     private ApiResponse peers() {

@@ -6,6 +6,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Transaction;
+import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.attach.AttachRequest;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.AttachmentService.Attached;
@@ -109,8 +110,12 @@ final class ControlHandler {
     }
 
     private CompletionStage<ApiResponse> forget(ApiRequest request) {
-        agent.forget(request.all("peer"));
-        return completedFuture(ApiResponse.ok(""));
+        return agent.forget(request.all("peer"))
+                .thenApply(unmatched -> ApiResponse.ok(unmatched.stream()
+                        .map(peer -> LogMessageFormatter.singleLine(peer)
+                                + " is neither a target nor a member's address; see 'fastdp status targets'\n")
+                        .collect(Collectors.joining())))
+                .exceptionally(ControlHandler::failed);
     }
 
     private CompletionStage<ApiResponse> expose(ApiRequest request) {

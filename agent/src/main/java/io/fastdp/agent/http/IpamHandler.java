@@ -13,14 +13,12 @@ import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
-import io.fastdp.mesh.peer.PeerName;
 import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -31,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the IPAM requests of the HTTP API ({@code /ip}, {@code /ring}, {@code /peer/NAME}, {@code /ipinfo}) with
+ * Handles the IPAM requests of the HTTP API ({@code /ip}, {@code /ring}, {@code /ipinfo}) with
  * Weave Net's status codes and messages. Thread-safe; does not block: a request that needs address space completes when
  * space is available, and cancelling it withdraws it from the allocator.
  */
@@ -74,7 +72,6 @@ final class IpamHandler {
         try {
             return switch (parts.get(0)) {
                 case "ring" -> request.reads() ? prime(addresses) : wrongMethod();
-                case "peer" -> request.deletes() ? takeOver(addresses, request, parts.get(ID)) : wrongMethod();
                 case "ipinfo" -> request.reads() ? info(addresses, request.path()) : wrongMethod();
                 default -> ip(addresses, request, parts, fixed);
             };
@@ -168,18 +165,6 @@ final class IpamHandler {
         return submit(addresses, AllocatorEvent.Prime::new, answer -> ApiResponse.ok(""));
     }
 
-    private static CompletionStage<ApiResponse> takeOver(AddressControl addresses, ApiRequest request, String peer) {
-        if (request.isTrue("gone")) {
-            Set<PeerName> remaining =
-                    request.all("remaining").stream().map(PeerName::parse).collect(Collectors.toUnmodifiableSet());
-            return submit(
-                    addresses,
-                    n -> new AllocatorEvent.PeerDeclaredGone(n, peer, remaining),
-                    answer -> noContent(answer, ""));
-        }
-        return submit(addresses, n -> new AllocatorEvent.TakeOver(n, peer), answer -> takenOver(answer, peer));
-    }
-
     private static CompletionStage<ApiResponse> info(AddressControl addresses, String path) {
         boolean subnet = path.equals("/ipinfo/defaultsubnet");
         // no tracker is built in
@@ -187,7 +172,7 @@ final class IpamHandler {
                 ApiResponse.ok(subnet ? addresses.status().defaultSubnet().toString() : "\n"));
     }
 
-    private static CompletionStage<ApiResponse> submit(
+    static CompletionStage<ApiResponse> submit(
             AddressControl addresses,
             LongFunction<AllocatorEvent.Request> request,
             Function<AllocatorReply, ApiResponse> text) {
@@ -208,12 +193,6 @@ final class IpamHandler {
 
     private static ApiResponse noContent(AllocatorReply reply, String prefix) {
         return reply instanceof AllocatorReply.Failed ? failed(reply, prefix) : ApiResponse.noContent();
-    }
-
-    private static ApiResponse takenOver(AllocatorReply reply, String peer) {
-        return reply instanceof AllocatorReply.TakenOver taken
-                ? ApiResponse.ok(taken.addresses() + " IPs taken over from " + peer)
-                : failed(reply, "");
     }
 
     private static ApiResponse listing(AddressControl addresses, AllocatorReply reply, ObjectNode fixed) {
@@ -255,12 +234,12 @@ final class IpamHandler {
         return owned;
     }
 
-    private static ApiResponse failed(AllocatorReply reply, String prefix) {
+    static ApiResponse failed(AllocatorReply reply, String prefix) {
         return ApiResponse.error(
                 400, prefix + (reply instanceof AllocatorReply.Failed failed ? failed.text() : reply.toString()));
     }
 
-    private static List<String> parts(String path) {
+    static List<String> parts(String path) {
         return Arrays.asList(path.substring(Math.min(1, path.length())).split("/", -1));
     }
 

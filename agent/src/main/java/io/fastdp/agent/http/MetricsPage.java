@@ -1,10 +1,14 @@
 package io.fastdp.agent.http;
 
+import com.google.common.base.Ascii;
 import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.IpamFormatter;
+import io.fastdp.agent.status.ProblemCollector;
+import io.fastdp.base.log.Problem;
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -15,6 +19,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -27,10 +32,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Renders {@code /metrics} in the Prometheus text format. Weave Net's metrics keep their names, so that existing
- * dashboards work; new ones start with {@code fastdp_}. Pure.
+ * dashboards work; new ones start with {@code fastdp_}.
  */
 final class MetricsPage {
     static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
@@ -77,6 +83,13 @@ final class MetricsPage {
                 "Share of lost heartbeats on the worst of the lossy paths.",
                 counters.lossShares().stream().reduce(0.0, Math::max));
         page.metrics.add(peersReached(status.router()));
+        page.metrics.add(NodeTraffic.read(status).metric());
+        page.problems(status);
+        page.metrics.add(InfoSnapshot.builder()
+                .name("fastdp_build")
+                .help("The agent's version.")
+                .dataPoint(new InfoSnapshot.InfoDataPointSnapshot(Labels.of("version", status.version())))
+                .build());
         FeatureSnapshot.all(status).forEach(feature -> page.metrics.addAll(feature.metrics()));
         page.metrics.add(Metrics.counter(
                 "fastdp_task_failures",
@@ -84,6 +97,16 @@ final class MetricsPage {
                 Metrics.by("task", status.features().failures())));
         page.process(process);
         return page.print();
+    }
+
+    private void problems(AgentStatus status) {
+        Map<String, Long> counts = new HashMap<>();
+        Stream.concat(
+                        ProblemCollector.withNotReadyReason(status).stream().map(Problem::code),
+                        status.health().hang().map(any -> ProblemCode.AGENT_HUNG).stream())
+                .forEach(code -> counts.merge(Ascii.toLowerCase(code.name()), 1L, Long::sum));
+        counts.putIfAbsent(Ascii.toLowerCase(ProblemCode.OTHER.name()), 0L); // A healthy agent has the metric too.
+        gauge("fastdp_problems", "Problems that the status shows, by code.", "code", counts);
     }
 
     private void weaveNetMetrics(AgentStatus status, AgentCounters counters) {

@@ -5,18 +5,13 @@ import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.base.log.Problem;
-import io.fastdp.controller.device.DeviceNames;
-import io.fastdp.diagnostics.host.DeviceCounters;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -45,13 +40,6 @@ public record MetricsSample(
         Set<Problem.Key> conditions) {
     private static final List<String> FULL_QUEUES = List.of("queue_full", "frame_overrun");
 
-    /** Octets between the bridge and other nodes. */
-    private record Traffic(long received, long sent) {
-        private Traffic plus(Traffic other) {
-            return new Traffic(received + other.received, sent + other.sent);
-        }
-    }
-
     /** Takes a sample. */
     static MetricsSample of(AgentStatus status, AgentCounters counters, Instant now) {
         int fastdp = 0;
@@ -75,7 +63,7 @@ public record MetricsSample(
                 fastdp,
                 sleeve,
                 broken,
-                octets(status),
+                NodeTraffic.read(status).plotted(),
                 FeatureSnapshot.all(status).stream()
                         .mapToLong(FeatureSnapshot::blockedPackets)
                         .sum(),
@@ -85,21 +73,6 @@ public record MetricsSample(
                                 .sum(),
                 ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO),
                 conditions);
-    }
-
-    private static Map<String, Long> octets(AgentStatus status) {
-        Map<String, Long> octets = new HashMap<>();
-        FeatureSnapshot.all(status)
-                .forEach(feature ->
-                        feature.plottedOctets().forEach((name, count) -> octets.merge(name, count, Long::sum)));
-        Optional<Traffic> tunnelled = countedTraffic();
-        if (tunnelled.isPresent()) {
-            octets.merge("received", tunnelled.get().received(), Long::sum);
-            octets.merge("sent", tunnelled.get().sent(), Long::sum);
-        } else {
-            octets.keySet().removeAll(Set.of("received", "sent")); // A part of the traffic would pass for all of it.
-        }
-        return octets;
     }
 
     /** The overlay of an established connection; otherwise the connection's state. */
@@ -115,18 +88,5 @@ public record MetricsSample(
         return fails
                 ? new Problem.Key(ConnectionState.FAILED, connection.address())
                 : new Problem.Key(connection.state(), connection.address() + " " + overlayOrState(connection));
-    }
-
-    private static Optional<Traffic> countedTraffic() {
-        try {
-            return DeviceCounters.read().stream()
-                    .filter(device ->
-                            device.name().equals(DeviceNames.ROUTER_PORT) || DeviceNames.isTunnel(device.name()))
-                    .map(device ->
-                            new Traffic(device.received().bytes(), device.sent().bytes()))
-                    .reduce(Traffic::plus);
-        } catch (IOException | NumberFormatException e) {
-            return Optional.empty(); // the page omits the traffic plot
-        }
     }
 }

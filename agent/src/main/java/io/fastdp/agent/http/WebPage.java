@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ProblemCollector;
@@ -18,7 +19,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,7 +30,12 @@ import java.util.stream.Collectors;
  * Serves the web status page, as one self-contained HTML file, and the JSON data that it polls. The resource files are
  * not cached, because they are rarely requested. Thread-safe.
  */
-record WebPage(AgentControl agent, MetricsHistory history, WebPageFindings findings) {
+record WebPage(
+        AgentControl agent,
+        MetricsHistory history,
+        WebPageFindings findings,
+        WebPageFindings.NodeCheck check,
+        AtomicReference<NodeTable> members) {
     /** A placeholder for the content of a file or for the initial data. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([^{}]+)}}");
 
@@ -59,7 +67,10 @@ record WebPage(AgentControl agent, MetricsHistory history, WebPageFindings findi
                 .map(Problem::key)
                 .collect(Collectors.toSet());
         findings.refreshIfDue(problems);
-        return JsonWriter.goCompact(new WebPageData(status, history, findings).all(agent.hang(), Instant.now()));
+        // The answers arrive in time for the next poll.
+        check.nodes().thenAccept(members::set);
+        return JsonWriter.goCompact(new WebPageData(status, history, findings, Objects.requireNonNull(members.get()))
+                .all(agent.hang(), Instant.now()));
     }
 
     private static String read(String file) {

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.feature.FeatureSnapshot;
+import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ProblemCollector;
 import io.fastdp.base.json.Json;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Builds the JSON data that the web status page displays. Times are Unix time in seconds. */
-record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings findings) {
+record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings findings, NodeTable members) {
     /** @param hang present if the agent is hung and must be restarted */
     ObjectNode all(Optional<String> hang, Instant now) {
         RouterReport.Settings settings = status.router().settings();
@@ -38,6 +39,7 @@ record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings f
                 .putPOJO("problems", problems(hang))
                 .putPOJO("doctor", findings.fields(this::since))
                 .putPOJO("nodes", new WebPageNodeTable(status, history).all())
+                .putPOJO("members", members.nodes())
                 .putPOJO("attempts", attempts())
                 .putPOJO("history", history.fields());
         status.router()

@@ -1,6 +1,7 @@
 package io.fastdp.agent.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.doctor.finding.Finding;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,7 +52,7 @@ public final class WebPageFindings {
 
     private boolean running;
 
-    /** Runs the doctor's checks on this node. */
+    /** Runs the doctor's checks. */
     @FunctionalInterface
     public interface NodeCheck {
         /** Finds nothing. */
@@ -57,6 +60,11 @@ public final class WebPageFindings {
 
         /** Blocks for some seconds. */
         NodeFindings run() throws InterruptedException;
+
+        /** Asks all members how they are. Does not block. */
+        default CompletionStage<NodeTable> nodes() {
+            return CompletableFuture.completedFuture(NodeTable.EMPTY);
+        }
     }
 
     /** @param problems the agent's problems when the check began */

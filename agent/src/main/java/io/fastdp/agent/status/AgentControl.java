@@ -59,8 +59,8 @@ public interface AgentControl {
      */
     CompletionStage<List<String>> connect(List<String> peers, boolean replace);
 
-    /** Drops targets; existing connections stay until they break. */
-    void forget(List<String> peers);
+    /** Drops targets, and returns those that match none. Existing connections stay until they break. */
+    CompletionStage<List<String>> forget(List<String> peers);
 
     /** The known members; empty while the agent is starting. */
     default Optional<Members> members() {

@@ -9,6 +9,7 @@ import io.fastdp.controller.datapath.DataPath;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.VxlanPath;
+import io.fastdp.controller.membership.Members;
 import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.diagnostics.report.DataPathReport;
@@ -48,6 +49,7 @@ import org.slf4j.LoggerFactory;
 public record RouterCollector(
         Mesh peers,
         KnownPeers known,
+        Members members,
         Supplier<ForwardingState> forwarding,
         Supplier<Duration> clock,
         DataPath dataPath,
@@ -109,7 +111,7 @@ public record RouterCollector(
         Set<PeerName> present =
                 mesh.peers().stream().map(peer -> peer.summary().name()).collect(Collectors.toSet());
         return known.addresses().entrySet().stream()
-                .filter(peer -> !present.contains(peer.getKey()))
+                .filter(peer -> !present.contains(peer.getKey()) && members.isMember(peer.getKey()))
                 .map(peer -> new LostPeer(peer.getKey().toString(), InetAddresses.toAddrString(peer.getValue())))
                 .sorted(Comparator.comparing(LostPeer::name))
                 .toList();

@@ -61,7 +61,7 @@ function findings() {
   all.sort((a, b) => worst.indexOf(a.severity) - worst.indexOf(b.severity));
   const checked = doctor.time !== undefined;
   const verdict = all.length ? count(all.length, 'problem')
-    : checked ? 'No problems' : 'Checking this node…';
+    : checked ? 'No problems' : 'Checking the nodes…';
   draw('verdict', isLost ? `At ${clock(data.time)}: ${verdict.toLowerCase()}` : verdict, text => text);
   document.title = (all.length ? `(${all.length}) ` : '') + plain(data.nickname || data.name) + ' – fastdp';
   const open = new Set([...document.querySelectorAll('#findings details[open]')].map(each => each.dataset.of));
@@ -87,7 +87,7 @@ const REASONS = {
 const PATHS = {
   self: ['This node', ''], fastdp: ['fastdp', ''], sleeve: ['sleeve, slower', 'slow'], pending: ['Connected, but no frames arrive', 'bad'],
   none: ['Unreachable', 'bad'], relayed: ['Relayed by', 'slow'], held: ['No connection; frames are still sent', 'bad'],
-  gone: ['Gone, still owns addresses', 'bad'],
+  gone: ['Gone, still owns addresses', 'bad'], absent: ['Absent', 'bad'],
 };
 
 // The fields that say why a path is slower than it could be, with their labels.
@@ -121,7 +121,9 @@ function row(node) {
   return make('tr', { role: 'row', 'data-name': `${plain(node.nickname)} ${plain(node.name)} ${plain(node.address || '')}`.toLowerCase() },
     make('th', { role: 'rowheader', scope: 'row' }, make('bdi', {}, node.nickname || node.name || node.address),
       node.address && node.nickname ? make('span', { class: 'quiet' }, node.address) : ''),
-    make('td', { role: 'cell' }, pathCell(node)),
+    make('td', { role: 'cell' }, pathCell(node), node.problem ? make('span', { class: 'quiet bad' }, node.problem) : ''),
+    cell('Version', node.version ? node.version.replace(/(-[a-z]+)\..*/, '$1') : '–'),
+    cell('Containers', node.containers === undefined ? '–' : number(node.containers)),
     cell('MTU', node.mtu ? String(node.mtu) : '–'),
     cell('Connections', node.connected === undefined ? '–' : number(node.connected)),
     cell('Addresses', node.addresses ? number(node.addresses) : '–'));
@@ -131,26 +133,39 @@ function table(label, nodes) {
   const head = (text, kind) => make('th', { role: 'columnheader', scope: 'col', ...(kind && { class: kind }) }, text);
   return make('table', { role: 'table', 'aria-label': label },
     make('thead', { role: 'rowgroup' }, make('tr', { role: 'row' }, head('Node'), head('Path from this node'),
-      head('MTU', 'number'), head('Connections', 'number'), head('Addresses', 'number'))),
+      head('Version', 'number'), head('Containers', 'number'), head('MTU', 'number'), head('Connections', 'number'), head('Addresses', 'number'))),
     make('tbody', { role: 'rowgroup' }, nodes.map(row)));
+}
+
+// Adds what 'fastdp nodes' shows: each member's own report, and the absent members.
+function withMembers() {
+  const members = new Map(data.members.map(member => [member.peer, member]));
+  const seen = member => member.lastContact && Date.parse(member.lastContact) / 1000;
+  const all = data.nodes.map(node => {
+    const member = members.get(node.name);
+    members.delete(node.name);
+    return member ? { since: seen(member), ...node, version: member.version, containers: member.containers, problem: member.problems[0] } : node;
+  });
+  return [...all, ...[...members.values()].filter(member => member.state === 'absent').map(member =>
+    ({ name: member.peer, nickname: member.name, address: member.address, way: 'absent', since: seen(member), problem: member.problems[0] }))];
 }
 
 function nodes() {
   const host = node => (node.address || '').replace(/:\d+$/, '');
-  const known = data.nodes.map(node => ({ ...data.attempts.find(attempt => host(attempt) && host(attempt) === host(node)), ...node }));
+  const known = withMembers().map(node => ({ ...data.attempts.find(attempt => host(attempt) && host(attempt) === host(node)), ...node }));
   const connected = known.filter(node => ['fastdp', 'sleeve', 'pending'].includes(node.way));
   const shared = [];
   for (const field of sharedCauses(connected)) {
     shared.push(`All ${number(connected.length)} connected nodes have this in common. ${CAUSES[field] || 'No path in the kernel: '}${connected[0][field]}`);
     connected.forEach(node => delete node[field]);
   }
-  const attempts = data.attempts.filter(attempt => !data.nodes.some(node => host(node) === host(attempt)))
+  const attempts = data.attempts.filter(attempt => !known.some(node => host(node) === host(attempt)))
     .map(attempt => ({ ...attempt, name: attempt.address, nickname: '', way: 'none' }));
   const worst = ['bad', 'slow', ''];
   const rank = node => worst.indexOf((PATHS[node.way] || ['', 'bad'])[1]);
   const all = [...known, ...attempts].sort((a, b) => rank(a) - rank(b)
     || (a.nickname || a.name).localeCompare(b.nickname || b.name, 'en', { numeric: true }));
-  const isWell = node => ['self', 'fastdp'].includes(node.way) && !node.missing;
+  const isWell = node => ['self', 'fastdp'].includes(node.way) && !node.missing && !node.problem;
   const well = all.filter(isWell);
   const ill = all.filter(node => !isWell(node));
   const others = known.filter(node => node.way !== 'self');
@@ -163,14 +178,13 @@ function nodes() {
   draw('reach', total === 0 ? 'No other node is connected.'
     : total === by('fastdp') ? `${total === 1 ? 'The other node is' : `All ${number(total)} other nodes are`} reached over fastdp.`
       : `${count(total, 'other node')}: ${ways.filter(([n]) => n).map(([n, text]) => `${number(n)} ${text}`).join(', ')}.`, text => text);
-  // The table judges only paths. This node's problems are listed at the top of the page.
   const fast = well.filter(node => node.way !== 'self').length;
   const wellTitle = fast ? `This node, and ${count(fast, 'node')} reached over fastdp` : 'This node';
   const folded = document.querySelector('#nodes details');
   const open = folded ? folded.open : well.length <= FOLDED;
   draw('nodes', [shared, all.map(({ left, ...node }) => node)], () => [
     shared.length ? make('div', { id: 'shared' }, shared.map(line => make('p', {}, line))) : '',
-    ill.length ? table('Nodes with connectivity problems', ill) : '',
+    ill.length ? table('Nodes with problems', ill) : '',
     well.length ? make('details', open ? { open: '' } : {},
       make('summary', {}, wellTitle),
       table(wellTitle, well)) : '']);
@@ -232,11 +246,12 @@ function facts() {
   // The list of Docker networks shows their isolated containers already.
   const unnamed = isolation?.Networks.filter(each => each.NotIsolated.length || !data.networks?.some(it => it.containers && it.subnet === each.Subnet));
   const showsIsolation = isolation && (unnamed.length > 0 || !data.networks?.length);
-  const state = [addresses, policies, podMtu, multicast, unnamed, showsIsolation, data.rules, data.bridgeType, data.directRouting, data.natTraversal, data.encryption, data.name];
+  const inClear = data.nodes.filter(node => ['fastdp', 'sleeve'].includes(node.way) && !node.encrypted).length;
+  const state = [inClear, addresses, policies, podMtu, multicast, unnamed, showsIsolation, data.rules, data.bridgeType, data.directRouting, data.natTraversal, data.encryption, data.name];
   draw('facts', state, () => [
     section('This node', 'this', [
       ['Peer name', data.name],
-      ['Encryption', data.encryption ? 'On' : 'Off: no password is set'],
+      ['Encryption', !data.encryption ? 'Off: no password is set' : inClear ? `On, but not to ${count(inClear, 'node')} in a trusted subnet` : 'On'],
       ['Container MTU', podMtu && `${podMtu.mtu} (${podMtu.why})`],
       ['Bridge type', data.bridgeType],
       ['Direct routing', data.directRouting],

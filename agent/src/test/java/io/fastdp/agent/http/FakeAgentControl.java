@@ -99,8 +99,11 @@ final class FakeAgentControl implements AgentControl {
     }
 
     @Override
-    public void forget(List<String> peers) {
+    public CompletionStage<List<String>> forget(List<String> peers) {
+        List<String> unmatched =
+                peers.stream().filter(peer -> !targets.contains(peer)).toList();
         targets.removeAll(peers);
+        return CompletableFuture.completedFuture(unmatched);
     }
 
     @Override

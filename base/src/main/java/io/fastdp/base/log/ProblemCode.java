@@ -23,6 +23,8 @@ public enum ProblemCode {
     CONNECTION_FAILED,
     /** A host without a known address has tried to connect to a mesh without a password. */
     ADDRESS_NOT_ADMITTED,
+    /** The absent member {@link Problem#peer} answers with another password. */
+    MEMBER_PASSWORD,
     /** A configured peer address is invalid. */
     INVALID_TARGET,
     /** Kubernetes nodes report no address at which they can be dialled. */

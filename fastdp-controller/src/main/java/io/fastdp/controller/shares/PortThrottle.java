@@ -1,6 +1,9 @@
 package io.fastdp.controller.shares;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Ints;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.HookPriority;
@@ -18,9 +21,7 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -42,6 +43,9 @@ public final class PortThrottle implements ShareEnforcer.Share {
     /** All containers miss while lost flows await their repair, which takes fewer checks than this. */
     static final int CHECKS_UNTIL_THROTTLED = 6;
 
+    /** A short pause does not lift the limit. */
+    private static final int MAX_SCORE = CHECKS_UNTIL_THROTTLED + 2;
+
     /** Above {@link #MAX_MISSES}, so that the limit stays for as long as the container goes on. */
     private static final int FRAMES_PER_SECOND = 2000;
 
@@ -52,8 +56,8 @@ public final class PortThrottle implements ShareEnforcer.Share {
     private final ExceededShares shares;
     private final Misses misses;
 
-    /** For how many checks in a row each port has had too many misses. */
-    private Map<LinkIndex, Integer> streaks = Map.of();
+    /** Each check with too many misses adds one to a port's score, and each other check takes one away. */
+    private final Multiset<LinkIndex> scores = HashMultiset.create();
 
     /** The source of the misses' counts. */
     @FunctionalInterface
@@ -70,17 +74,16 @@ public final class PortThrottle implements ShareEnforcer.Share {
 
     @Override
     public void check() throws IOException {
-        Map<LinkIndex, Integer> next = new HashMap<>();
-        for (Multiset.Entry<LinkIndex> port : misses.takeByPort().entrySet()) {
-            if (port.getCount() > MAX_MISSES) {
-                next.put(port.getElement(), streaks.getOrDefault(port.getElement(), 0) + 1);
-            }
+        Multiset<LinkIndex> counts = misses.takeByPort();
+        for (LinkIndex port :
+                Sets.union(counts.elementSet(), scores.elementSet()).immutableCopy()) {
+            int score = scores.count(port) + (counts.count(port) > MAX_MISSES ? 1 : -1);
+            scores.setCount(port, Ints.constrainToRange(score, 0, MAX_SCORE));
         }
-        streaks = next;
-        List<Attachment> throttled = next.isEmpty()
+        List<Attachment> throttled = scores.isEmpty()
                 ? List.of()
                 : shares.containers().stream()
-                        .filter(each -> next.getOrDefault(each.hostIndex(), 0) >= CHECKS_UNTIL_THROTTLED)
+                        .filter(each -> scores.count(each.hostIndex()) >= CHECKS_UNTIL_THROTTLED)
                         .toList();
         List<Attachment> crowded = shares.offenders(SharedResource.MAC_ADDRESSES);
         table.maintain(

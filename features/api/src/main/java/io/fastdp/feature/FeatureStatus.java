@@ -68,7 +68,7 @@ public interface FeatureStatus<S> {
 
     /**
      * Counters of octets whose rates the web page plots, by the name of their column. The values of {@code received}
-     * and {@code sent} are added to the tunnels' traffic.
+     * and {@code sent} are added to the tunnels' traffic; {@code directReceived} and {@code directSent} have passed no tunnel.
      */
     default Map<String, Long> plottedOctets(S snapshot) {
         return Map.of();

@@ -108,6 +108,14 @@ public final class CacheFeature implements Feature<CacheFeature.Settings, CacheS
                 Metrics.counter("fastdp_ebpf_bytes", "Bytes that the eBPF cache has forwarded.", bytes));
     }
 
+    /** These packets pass no device whose counters the agent reads. */
+    @Override
+    public Map<String, Long> plottedOctets(CacheStatus status) {
+        return Map.of(
+                "sent", status.traffic().of(CacheTraffic.Way.TO_TUNNEL).bytes(),
+                "received", status.traffic().of(CacheTraffic.Way.FROM_TUNNEL).bytes());
+    }
+
     @Override
     public List<String> remove(NetlinkKernel kernel) throws IOException {
         return CacheRemoval.detach(kernel);

@@ -46,6 +46,7 @@ public final class ConnectionMaker {
     private int port;
     private Predicate<InetAddress> hasRoute = address -> true;
     private Predicate<InetAddress> isAdmitted = address -> true;
+    private Predicate<InetAddress> hasLeft = address -> false;
 
     public ConnectionMaker(Settings settings, RandomGenerator random) {
         this.settings = settings;
@@ -71,8 +72,13 @@ public final class ConnectionMaker {
      *
      * @param peer the address is not dialled while this peer is connected; absent for the end of a tunnel, whose
      *     connection replaces any other
+     * @param acceptUnknown false if a host of another network may have the address by now
      */
-    public record Hint(InetSocketAddress address, Optional<PeerName> peer) {}
+    public record Hint(InetSocketAddress address, Optional<PeerName> peer, boolean acceptUnknown) {
+        public Hint(InetSocketAddress address, Optional<PeerName> peer) {
+            this(address, peer, true);
+        }
+    }
 
     /**
      * An address to dial.
@@ -107,6 +113,17 @@ public final class ConnectionMaker {
     /** Sets which hints may be dialled. A hint is a peer's own claim, unlike an address that was learnt from a third peer. */
     public void admitsBy(Predicate<InetAddress> admission) {
         isAdmitted = admission;
+    }
+
+    /** Sets which direct peers have left for good. For as long as that holds, they count as if they had not been given. */
+    public void leftBy(Predicate<InetAddress> departure) {
+        hasLeft = departure;
+    }
+
+    private List<DirectPeer> remaining() {
+        return direct.values().stream()
+                .filter(peer -> !peer.addresses().stream().allMatch(hasLeft))
+                .toList();
     }
 
     /** Adds direct peers, and resets the retry times of their targets. */
@@ -166,9 +183,19 @@ public final class ConnectionMaker {
         given.forEach(direct::remove);
     }
 
+    /** All direct peers, including those that have left. */
+    public List<DirectPeer> resolvedPeers() {
+        return List.copyOf(direct.values());
+    }
+
+    /** Makes a waiting target due. */
+    public void retryNow(InetSocketAddress address, Duration now) {
+        with(address, target -> target.resetBackoff(now));
+    }
+
     /** The direct peers as given. */
     public List<String> directPeers() {
-        return List.copyOf(direct.keySet());
+        return remaining().stream().map(DirectPeer::given).toList();
     }
 
     /** All addresses of the direct peers. */
@@ -192,7 +219,7 @@ public final class ConnectionMaker {
 
     /** How many direct peers are worth dialling: not those where this peer itself answers. */
     public int promising() {
-        return (int) direct.values().stream()
+        return (int) remaining().stream()
                 .map(peer -> targets.get(peer.socketAddress(port)))
                 .filter(target -> target == null || !target.isNever())
                 .count();
@@ -311,7 +338,7 @@ public final class ConnectionMaker {
     }
 
     private void addDirect(Snapshot snapshot, Map<InetSocketAddress, Boolean> valid) {
-        for (DirectPeer peer : direct.values()) {
+        for (DirectPeer peer : remaining()) {
             InetSocketAddress address = peer.socketAddress(port);
             boolean dialledBack = peer.port().isEmpty() && snapshot.inbound().contains(peer.address());
             if (!dialledBack && !snapshot.addresses().contains(address)) {
@@ -358,7 +385,7 @@ public final class ConnectionMaker {
 
     private Set<InetSocketAddress> directAddresses() {
         Set<InetSocketAddress> result = new HashSet<>();
-        direct.values().forEach(peer -> result.add(peer.socketAddress(port)));
+        remaining().forEach(peer -> result.add(peer.socketAddress(port)));
         return result;
     }
 
@@ -413,7 +440,8 @@ public final class ConnectionMaker {
             }
             target.attempt(now);
             attempting++;
-            boolean acceptUnknown = directAddresses.contains(entry.getKey()) || hints.containsKey(entry.getKey());
+            Hint hint = hints.get(entry.getKey());
+            boolean acceptUnknown = directAddresses.contains(entry.getKey()) || (hint != null && hint.acceptUnknown());
             dials.add(new Dial(entry.getKey(), acceptUnknown, !target.error().isEmpty()));
         }
         return dials;

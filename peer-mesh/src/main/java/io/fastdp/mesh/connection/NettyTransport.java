@@ -23,6 +23,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
@@ -137,7 +138,7 @@ public final class NettyTransport implements MeshTransport {
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .handler(new ChannelInboundHandlerAdapter())
-                .connect(remote, local)
+                .connect(remote, withLastingSource(local, remote.getAddress()))
                 .addListener((ChannelFuture connected) -> {
                     if (connected.isSuccess()) {
                         listener.onConnected(adopt((SocketChannel) connected.channel(), remote));
@@ -149,13 +150,26 @@ public final class NettyTransport implements MeshTransport {
                 });
     }
 
+    private static InetSocketAddress withLastingSource(InetSocketAddress local, InetAddress remote) {
+        if (!(remote instanceof Inet6Address) || !local.getAddress().isAnyLocalAddress()) {
+            return local;
+        }
+        InetAddress chosen = kernelSource(remote).orElse(local.getAddress());
+        InetAddress lasting = TemporaryAddresses.lasting(chosen);
+        return lasting.equals(chosen) ? local : new InetSocketAddress(lasting, local.getPort());
+    }
+
     @Override
     public boolean hasRoute(InetAddress address) {
-        return sourceFor(address).isPresent();
+        return kernelSource(address).isPresent();
     }
 
     @Override
     public Optional<InetAddress> sourceFor(InetAddress address) {
+        return kernelSource(address).map(TemporaryAddresses::lasting);
+    }
+
+    private static Optional<InetAddress> kernelSource(InetAddress address) {
         try (DatagramChannel probe = DatagramChannel.open()) {
             probe.connect(new InetSocketAddress(address, 1));
             return Optional.of(((InetSocketAddress) probe.getLocalAddress()).getAddress());

@@ -66,6 +66,7 @@ class AlertAdviceTest {
             Map.entry("FastdpFixedRangeMismatch", problem("fixed_range_mismatch")),
             Map.entry("FastdpPacketLoss", problem("packet_loss")),
             Map.entry("FastdpTaskFailing", problem("task_failed")),
+            Map.entry("FastdpProblem", problem("state_not_saved")),
             Map.entry("FastdpPodsRefused", problem("pods_refused")),
             Map.entry("FastdpOverloaded", node -> node.agentGrown.put(StatusSource.Counter.UPCALLS_LOST, 9L)),
             Map.entry("FastdpForeignFlows", node -> node.agentGrown.put(StatusSource.Counter.FOREIGN_FLOWS, 9L)),

@@ -1,13 +1,18 @@
 package io.fastdp.tests.lab;
 
+import io.fastdp.netlink.packet.NeighbourSocket;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.tests.lab.traffic.PingReport;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** A pod in the lab: a network namespace whose interface is created by {@code fastdp attach}. */
@@ -156,5 +161,25 @@ public final class TestPod {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** Sends about one frame of 64 bytes each millisecond. */
+    public void sendFrames(int count, IntFunction<String> headerInHex) {
+        String device = device();
+        LinkIndex card = Lab.routing(
+                toString(), route -> route.links().get(device).orElseThrow().index());
+        lab.inside(toString(), () -> {
+            try (NeighbourSocket socket = NeighbourSocket.ofArp(card, device)) {
+                for (int i = 0; i < count; i++) {
+                    socket.send(
+                            ByteBuffer.allocate(64)
+                                    .put(HexFormat.of().parseHex(headerInHex.apply(i)))
+                                    .array(),
+                            card);
+                    Thread.sleep(1);
+                }
+            }
+            return count;
+        });
     }
 }

@@ -31,7 +31,9 @@ public interface StubAgent extends AgentControl {
     }
 
     @Override
-    default void forget(List<String> peers) {}
+    default CompletionStage<List<String>> forget(List<String> peers) {
+        return CompletableFuture.completedFuture(peers);
+    }
 
     @Override
     default void leave() {}

@@ -87,12 +87,12 @@ public final class IpamApiClient {
 
     /** Takes over a peer's address ranges immediately. */
     public HttpReply takeOver(String peer) throws IOException {
-        return agent.delete("/peer/" + segment(peer));
+        return agent.delete("/peer/" + segment(peer) + "?describe=true");
     }
 
     /** Declares a peer gone, so that its address ranges are reclaimed as soon as that is safe. */
     public HttpReply declareGone(String peer) throws IOException {
-        return agent.delete("/peer/" + segment(peer) + "?gone=true");
+        return agent.delete("/peer/" + segment(peer) + "?gone=true&describe=true");
     }
 
     /** Appends why the request has waited, such as {@code awaiting consensus (quorum: 2, known: 1)}, if it is known. */

@@ -9,6 +9,7 @@ import com.google.common.collect.ListMultimap;
 import io.fastdp.agent.cli.install.InstalledSettings;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
+import io.fastdp.agent.cli.node.NodesCommand;
 import io.fastdp.agent.diagnostics.ApiServerCheck;
 import io.fastdp.agent.diagnostics.DockerCheck;
 import io.fastdp.agent.diagnostics.KubeletReportCheck;
@@ -177,10 +178,25 @@ public final class DoctorCommand {
             addRemoteFindings(replies, findings, coverage, versions, isolating);
         }
         advice.addAll(DoctorNote.ofIsolation(isolating));
+        if (hasAgent && node.isEmpty() && coverage.hasOtherNodes()) {
+            advice.addAll(differences(client, coverage));
+        }
         if (versions.areAllOthersWeaveNet()) {
             advice.removeIf(note -> note.details() instanceof DoctorNote.NeedsOtherAgents);
         }
         return new Result(findings.list(), coverage, versions, advice);
+    }
+
+    /** Differences are no faults, because they are the normal state while a setting is being changed. */
+    private static List<DoctorNote> differences(AgentClient client, DoctorCoverage coverage) {
+        try {
+            return NodesCommand.fetch(client).differences().stream()
+                    .map(text -> new DoctorNote(text, "make all members agree; `fastdp nodes` shows which ones differ"))
+                    .toList();
+        } catch (IOException e) {
+            coverage.addUnseen("the members' settings: " + e.getMessage());
+            return List.of();
+        }
     }
 
     private static Future<List<RpcReply<Response>>> queryOtherNodes(

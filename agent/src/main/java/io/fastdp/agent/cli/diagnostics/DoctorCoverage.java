@@ -55,6 +55,10 @@ final class DoctorCoverage {
         return List.copyOf(unseen);
     }
 
+    boolean hasOtherNodes() {
+        return !responded.isEmpty();
+    }
+
     /** Whether so little could be checked that an absence of findings means nothing. */
     boolean isInconclusive() {
         return !includesThisNode && responded.isEmpty();

@@ -45,16 +45,17 @@ public final class AddressHelp {
                     .text("Run it once on a new network, before you add more nodes.")
                     .allocationExits()
                     .example("fastdp prime --timeout 5m"),
-            describe(Command.RMPEER, "[" + Option.GONE + "] PEER...", "reclaim the addresses of a lost node")
+            describe(Command.RMPEER, "[" + Option.GONE + "] PEER...", "remove a lost node, and reclaim its IPs")
                     .text("""
-                            Reclaims the part of the address range that belongs to a node that will never come back.
-                            Prefer `--gone`, which is the safe way.""")
+                            Removes a node that will never come back from all members' lists, and reclaims its part of
+                            the address range. Prefer `--gone`, which is the safe way.""")
                     .text("""
                             Without `--gone`, this node takes the addresses over at once. Do that on one node only. If
                             the lost node is still running, or if two nodes take its addresses, containers can get
                             duplicate addresses.""")
                     .argument("PEER", """
-                            The peer name or nickname of the lost node, as `fastdp status ipam` shows them.""")
+                            The host name or peer name of the lost node. If several members have that host name, the
+                            command refuses, and lists their peer names.""")
                     .allocationExits()
                     .example("fastdp rmpeer --gone node-c"));
 

@@ -34,6 +34,19 @@ public final class MeshHelp {
                     .exit(4, "The topic is `ipam`, and this agent allocates no addresses.")
                     .example("fastdp status connections")
                     .example("fastdp status multicast 239.1.1.1"),
+            describe(Command.NODES, "", "list all hosts and their health")
+                    .text("""
+                            Prints one line for each member of the network, including the absent ones. Any member
+                            answers for all. If a problem does not fit its line, standard error gets the whole text.""")
+                    .text("""
+                            `STATE` is `up`, `absent` with the time since the last contact, or `unknown` for a connected
+                            member that does not say how it is, such as one with Weave Net or with fastdp 0.7.0. `PATH`
+                            is how this host's traffic gets there. `PROBLEM` is the worst one that the member's agent
+                            reports, or a shared setting or Docker network on which it disagrees with the others.
+                            `fastdp doctor` looks deeper.""")
+                    .exit(0, "All members are up, and none has a problem.")
+                    .exit(1, "A member needs attention, or the command failed.")
+                    .example("fastdp nodes"),
             describe(Command.REPORT, "[" + Option.FORMAT + " TEMPLATE]", "print the agent's full state as JSON")
                     .text("Prints the full state of this node's agent as JSON, for scripts and bug reports.")
                     .example("fastdp report -f '{{.Router.Name}}'")
@@ -52,11 +65,13 @@ public final class MeshHelp {
                     .example("fastdp connect 192.0.2.11 192.0.2.12"),
             describe(Command.FORGET, "PEER...", "stop trying to connect to nodes")
                     .text("""
-                            Removes addresses from the list of those that this node's agent keeps connecting to. Use it
-                            after a node has left the network. A connection that exists stays open.""")
+                            Stops this node's agent from dialling these addresses, until their hosts have connected again. A
+                            connection that exists stays open, and the peers of the agent's settings return at its
+                            next start. To remove a member from the network, use `fastdp reset` there, or
+                            `fastdp rmpeer --gone`.""")
                     .argument("PEER[:PORT]", """
-                            A host name or IP address, written as it was given to the agent. `fastdp status targets`
-                            shows the list.""")
+                            A host name or IP address from `fastdp status targets` or `fastdp nodes`. Without a port,
+                            it matches every port. One that matches nothing is named on standard error.""")
                     .example("fastdp forget 192.0.2.12"));
 
     private MeshHelp() {}

@@ -48,7 +48,7 @@ public final class NodeHelp {
                             range to another node and exits. The command then removes fastdp's network devices,
                             firewall rules and state files, so the containers of this node lose their fastdp
                             interfaces. Run it as root.""")
-                    .text("Afterwards, run `fastdp forget` on the nodes that have this one as a target."),
+                    .text("The other members stop dialling and admitting this host, even if their settings name it."),
             describe(Command.HAND_BACK, "", "return this node to Weave Net").text("""
                             Stops the agent and prepares this node for Weave Net, the product that fastdp succeeds. The
                             command writes this node's addresses to Weave Net's file `data.db`, and removes fastdp's

@@ -2,9 +2,9 @@ package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.invitation.Invitation;
 import io.fastdp.agent.cli.invitation.MemberSurvey;
-import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.node.NewPasswordCommand;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.feature.cli.Option;
 import io.fastdp.feature.flag.Flag;
@@ -26,7 +26,7 @@ import java.util.Optional;
  * Repeating either command keeps the installed passwords.
  */
 final class Enrolment {
-    /** Discovery finds the others, and each configured peer must be forgotten by hand when it is retired. */
+    /** Discovery finds the others, and the agent remembers them. */
     private static final int MAX_PEERS = 3;
 
     /** Anyone who reaches the mesh port can test guesses offline. 16 random letters and digits have 95 bits. */
@@ -94,11 +94,11 @@ final class Enrolment {
                 throw new IOException("this host belongs to another network: " + LEAVE
                         + "; if it has only missed a change of the password, use --password-file");
             }
-            requireMatch(installed, invitation, "it belongs to another network, and " + LEAVE);
+            requireMatch(installed, survey.flags(), "it belongs to another network, and " + LEAVE);
         }
-        InstallOptions resolved = options.inNetwork(invitation.flags());
+        InstallOptions resolved = options.inNetwork(survey.flags());
         ServiceConfig next = installed.updated(resolved);
-        requireMatch(next, invitation, "leave that flag out");
+        requireMatch(next, survey.flags(), "leave that flag out");
         List<String> peers = otherMembers(survey, next);
         if (!installed.values().peers().containsAll(peers)) {
             resolved = resolved.withPeers(String.join(" ", peers));
@@ -110,13 +110,13 @@ final class Enrolment {
         return resolved;
     }
 
-    private static void requireMatch(ServiceConfig config, Invitation invitation, String fix)
+    private static void requireMatch(ServiceConfig config, NetworkFlags shared, String fix)
             throws IOException, FlagException {
         NetworkFlags own = config.networkFlags();
-        Optional<Flag> flag = own.conflictWith(invitation.flags());
+        Optional<Flag> flag = own.conflictWith(shared);
         if (flag.isPresent()) {
-            throw new IOException("this host has %s, but the invitation has %s: %s"
-                    .formatted(own.argument(flag.get()), invitation.flags().argument(flag.get()), fix));
+            throw new IOException("this host has %s, but the network has %s: %s"
+                    .formatted(own.argument(flag.get()), shared.argument(flag.get()), fix));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.install;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.cli.invitation.NetworkLookup;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.feature.cli.Option;
 import io.fastdp.feature.flag.FlagException;

@@ -1,6 +1,6 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.cli.invitation.NetworkFlags;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.feature.cli.Arguments;
 import io.fastdp.feature.cli.Option;
 import io.fastdp.feature.cli.UsageException;

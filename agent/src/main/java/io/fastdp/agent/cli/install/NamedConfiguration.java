@@ -2,8 +2,8 @@ package io.fastdp.agent.cli.install;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.feature.flag.Flag;
 import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;

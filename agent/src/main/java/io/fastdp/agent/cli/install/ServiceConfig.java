@@ -2,7 +2,6 @@ package io.fastdp.agent.cli.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.cli.launch.EnvironmentFileCheck;
 import io.fastdp.agent.cli.launch.FlagParser;
 import io.fastdp.agent.cli.launch.FlagValues;
@@ -10,6 +9,7 @@ import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchVariable;
 import io.fastdp.agent.cli.launch.LaunchWarnings;
 import io.fastdp.agent.cli.launch.SettingWarning;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.Secret;

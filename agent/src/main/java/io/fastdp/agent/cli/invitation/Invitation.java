@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import com.google.common.primitives.Bytes;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonRecord;

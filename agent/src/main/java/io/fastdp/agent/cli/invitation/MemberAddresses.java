@@ -8,6 +8,7 @@ import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.mesh.Mesh;
+import io.fastdp.mesh.connection.TemporaryAddresses;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.Link;
@@ -109,6 +110,8 @@ public final class MemberAddresses {
                             .thenComparing(each -> !uplinks.contains(each.link())))
                     .map(each -> each.prefix().address())
                     .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
+                    .map(TemporaryAddresses::lasting)
+                    .distinct()
                     .toList();
         }
     }

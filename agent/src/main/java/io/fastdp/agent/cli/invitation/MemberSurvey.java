@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.invitation;
 import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.Secret;
@@ -27,8 +28,9 @@ import java.util.concurrent.FutureTask;
  *
  * @param members the first address at which each member has answered, in the invitation's order
  * @param passwords those that are still in use, the oldest first
+ * @param flags those of the first member that announces all of its own, or else the invitation's
  */
-public record MemberSurvey(Map<PeerName, String> members, List<Secret> passwords) {
+public record MemberSurvey(Map<PeerName, String> members, List<Secret> passwords, NetworkFlags flags) {
     /** @param accepted the member's features, for each password that it accepts */
     private record Answer(String address, Map<Secret, Features> accepted) {
         Features member() {
@@ -61,13 +63,19 @@ public record MemberSurvey(Map<PeerName, String> members, List<Secret> passwords
         }
         List<Secret> passwords = inUse(invitation.passwords(), answers);
         Map<PeerName, String> members = new LinkedHashMap<>();
+        Optional<NetworkLookup.Member> informed = answers.stream()
+                .filter(each -> passwords.stream().anyMatch(each.accepted()::containsKey))
+                .map(each -> new NetworkLookup.Member(each.address(), each.member()))
+                .filter(NetworkLookup.Member::announcesAllFlags)
+                .findFirst();
+        NetworkFlags flags = informed.isPresent() ? informed.get().flags() : invitation.flags();
         for (Answer answer : answers) {
-            requireCurrent(answer, invitation.flags().get(LaunchFlag.IPALLOC_RANGE));
+            requireCurrent(answer, flags.get(LaunchFlag.IPALLOC_RANGE));
             if (passwords.stream().anyMatch(answer.accepted()::containsKey)) {
                 members.putIfAbsent(answer.member().peer().name(), answer.address());
             }
         }
-        return new MemberSurvey(members, passwords);
+        return new MemberSurvey(members, passwords, flags);
     }
 
     private static Answer probe(String address, List<Secret> passwords, List<InetAddress> own) throws IOException {

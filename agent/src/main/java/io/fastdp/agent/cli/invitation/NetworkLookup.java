@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.Secret;

@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
-import io.fastdp.agent.cli.invitation.NetworkFlags;
 import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.DnsOptions;

@@ -91,7 +91,12 @@ public final class AgentCommands {
                 .parse(arguments)
                 .requireWords(1, Integer.MAX_VALUE)
                 .words();
-        return answers.print(client.post("/forget", Map.of("peer", peers)));
+        HttpReply reply = client.post("/forget", Map.of("peer", peers));
+        if (!reply.isSuccess()) {
+            return answers.print(reply);
+        }
+        console.err().print(reply.body()); // Scripts repeat the command, so an unknown peer is no failure.
+        return Console.OK;
     }
 
     /** Prints this program's version, and the agent's if one is running. */

@@ -59,8 +59,13 @@ public final class IpamRingCommands {
 
     private int takeOver(String peer) throws IOException {
         HttpReply reply = client.takeOver(peer);
-        int status = answers.printIpam(reply);
-        if (status == Console.OK && reply.body().startsWith("0 IPs")) {
+        List<String> lines = reply.body().lines().toList();
+        boolean isDescribed = reply.isSuccess() && lines.size() == 2;
+        // Scripts read Weave Net's line on standard output.
+        int status = answers.printIpam(isDescribed ? new HttpReply(reply.status(), lines.get(0)) : reply);
+        if (isDescribed) {
+            console.err().println("removed the peer " + lines.get(1));
+        } else if (status == Console.OK && reply.body().startsWith("0 IPs")) {
             console.err()
                     .println("0 means: no peer of that name is known here, or it owns nothing (any more), or it"
                             + " is this node; 'fastdp status ipam' lists the owners");
@@ -69,12 +74,14 @@ public final class IpamRingCommands {
     }
 
     private int declareGone(String peer) throws IOException {
-        int status = answers.printIpam(client.declareGone(peer));
-        if (status == Console.OK) {
-            console.out()
-                    .println(peer + " is declared gone: its addresses will be reclaimed once it is unreachable and all"
-                            + " other peers have reported their view of them");
+        HttpReply reply = client.declareGone(peer);
+        if (!reply.isSuccess()) {
+            return answers.printIpam(reply);
         }
-        return status;
+        console.out()
+                .println(peer + " is declared gone: its addresses will be reclaimed once it is unreachable and all"
+                        + " other peers have reported their view of them");
+        reply.body().lines().forEach(line -> console.out().println("that is the peer " + line));
+        return Console.OK;
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.common.base.Splitter;
 import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.feature.flag.LaunchFlag;
 import java.io.ByteArrayInputStream;

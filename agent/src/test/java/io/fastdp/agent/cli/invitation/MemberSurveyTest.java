@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.invitation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.fastdp.agent.feature.NetworkFlags;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.feature.flag.LaunchFlag;
@@ -17,6 +18,7 @@ import io.fastdp.mesh.wire.Password;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +34,7 @@ class MemberSurveyTest {
 
     private final List<Mesh> meshes = new ArrayList<>();
     private final List<MeshEvent> events = new CopyOnWriteArrayList<>();
+    private final Map<String, String> features = new HashMap<>();
     private String range = LaunchFlag.IPALLOC_RANGE.defaultValue();
 
     @AfterEach
@@ -45,7 +48,8 @@ class MemberSurveyTest {
 
         MemberSurvey survey = survey(List.of(OLD), address, address.replace("127.0.0.1", "localhost"));
 
-        assertThat(survey).isEqualTo(new MemberSurvey(Map.of(PeerName.of(1), address), List.of(OLD)));
+        assertThat(survey)
+                .isEqualTo(new MemberSurvey(Map.of(PeerName.of(1), address), List.of(OLD), NetworkFlags.NONE));
         assertThat(events).noneMatch(MeshEvent.ConnectionAdded.class::isInstance);
     }
 
@@ -67,7 +71,7 @@ class MemberSurveyTest {
         String current = member(NEW);
 
         assertThat(survey(List.of(OLD, NEW), lost, current))
-                .isEqualTo(new MemberSurvey(Map.of(PeerName.of(2), current), List.of(NEW)));
+                .isEqualTo(new MemberSurvey(Map.of(PeerName.of(2), current), List.of(NEW), NetworkFlags.NONE));
         assertThatIOException()
                 .isThrownBy(() -> survey(List.of(OLD), lost, current))
                 .withMessageContaining(current + " refuses");
@@ -81,7 +85,17 @@ class MemberSurveyTest {
     }
 
     @Test
-    void changedRangeOutdatesTheInvitation() throws IOException {
+    void settingsComeFromTheMemberAndNotFromTheInvitation() throws IOException {
+        range = "10.9.0.0/16";
+        features.put(MeshConfigFactory.FLAGS_FEATURE, "ipalloc-range=10.9.0.0/16 mtu=1300");
+
+        NetworkFlags flags = survey(List.of(OLD), member(OLD)).flags();
+
+        assertThat(flags.arguments()).containsExactlyInAnyOrder("--ipalloc-range=10.9.0.0/16", "--mtu=1300");
+    }
+
+    @Test
+    void changedRangeOfAnEarlierReleaseOutdatesTheInvitation() throws IOException {
         range = "10.9.0.0/16";
         String address = member(OLD);
 
@@ -104,11 +118,12 @@ class MemberSurveyTest {
     private String member(Secret... secrets) throws IOException {
         List<Password> passwords =
                 Stream.of(secrets).map(each -> Password.of(each.reveal())).toList();
+        features.put(MeshConfigFactory.RANGE_FEATURE, range);
         MeshConfig config = MeshConfig.of(new MeshConfig.Identity(
                         PeerName.of(meshes.size() + 1L), "member", PeerUid.of(1), Optional.empty()))
                 .withEndpoint(Optional.of(InetAddress.getLoopbackAddress()), 0)
                 .withSecurity(new MeshConfig.Security(Optional.of(passwords.get(0)), List.of()))
-                .withExtraFeatures(Map.of(MeshConfigFactory.RANGE_FEATURE, range));
+                .withExtraFeatures(Map.copyOf(features));
         Mesh mesh = Mesh.create(config, NettyTransport.open(), new HandshakeOverlay(Optional.empty()), events::add);
         meshes.add(mesh);
         mesh.setPasswords(passwords).toCompletableFuture().join();

@@ -43,8 +43,8 @@ class IpamRingCommandsTest {
 
     @Test
     void takingOverPrintsHowMany() {
-        agent.on("DELETE /peer/node-b", 200, "262144 IPs taken over from node-b\n")
-                .on("DELETE /peer/4a:0f:f6:ec:1c:93", 200, "10 IPs taken over from 4a:0f:f6:ec:1c:93");
+        agent.on("DELETE /peer/node-b?describe=true", 200, "262144 IPs taken over from node-b\n")
+                .on("DELETE /peer/4a:0f:f6:ec:1c:93?describe=true", 200, "10 IPs taken over from 4a:0f:f6:ec:1c:93");
 
         int status = agent.run("rmpeer node-b 4a:0f:f6:ec:1c:93");
 
@@ -56,7 +56,7 @@ class IpamRingCommandsTest {
 
     @Test
     void nothingTakenOverIsExplained() {
-        agent.on("DELETE /peer/node-x", 200, "0 IPs taken over from node-x\n");
+        agent.on("DELETE /peer/node-x?describe=true", 200, "0 IPs taken over from node-x\n");
 
         int status = agent.run("rmpeer node-x");
 
@@ -69,8 +69,8 @@ class IpamRingCommandsTest {
 
     @Test
     void whoIsDeclaredGoneIsTakenOverLater() {
-        agent.on("DELETE /peer/node-b?gone=true", 204, "")
-                .on("DELETE /peer/x?gone=true", 400, "cannot declare gone unknown peer 'x'\n");
+        agent.on("DELETE /peer/node-b?gone=true&describe=true", 204, "")
+                .on("DELETE /peer/x?gone=true&describe=true", 400, "cannot declare gone unknown peer 'x'\n");
 
         int status = agent.run("rmpeer --gone node-b x");
 
@@ -84,7 +84,8 @@ class IpamRingCommandsTest {
 
     @Test
     void oneFailureOfSeveralIsAFailure() {
-        agent.on("DELETE /peer/a", 500, "broken\n").on("DELETE /peer/b", 200, "2 IPs taken over from b\n");
+        agent.on("DELETE /peer/a?describe=true", 500, "broken\n")
+                .on("DELETE /peer/b?describe=true", 200, "2 IPs taken over from b\n");
 
         int status = agent.run("rmpeer a b");
 

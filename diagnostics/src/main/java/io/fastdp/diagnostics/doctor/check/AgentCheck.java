@@ -69,6 +69,9 @@ final class AgentCheck implements Check {
                     ProblemCode.SOURCE_GUARD_UNAVAILABLE,
                     "use a kernel with nftables for bridges (CONFIG_NF_TABLES_BRIDGE), or accept the risk with --source-guard=false"),
             Map.entry(
+                    ProblemCode.MEMBER_PASSWORD,
+                    "there, run `bootstrap-node --password-file FILE` with the present password; or remove it with `fastdp rmpeer --gone`"),
+            Map.entry(
                     ProblemCode.SHARE_EXCEEDED,
                     "correct or remove that container or program; see docs/operate/scale.md#the-share-of-one-container"));
 

@@ -29,6 +29,7 @@ public enum Command implements CommandSyntax {
             Option.DB_PREFIX,
             Option.WEAVE_CONF_DIR),
     STATUS(form("[connections|peers|targets|ipam|dns]"), form("multicast [GROUP]", Option.ALL_ROWS, Option.ROWS_JSON)),
+    NODES("[% | %]", Option.JSON, Option.QUIET),
     REPORT("", Option.FORMAT),
     CONNECT("[%] [PEER[:PORT] ...]", Option.REPLACE),
     FORGET("PEER[:PORT] ..."),

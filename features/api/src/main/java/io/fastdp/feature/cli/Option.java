@@ -112,6 +112,7 @@ public enum Option implements CommandOption {
     TIMEOUT("--timeout TIME", """
             Give up after this time, such as `30s` or `5m`. Without this option, the command waits indefinitely if it
             needs an answer from other nodes."""),
+    QUIET("-q, --quiet", "Print only the host names, one on each line."),
     JSON("--json", "Print the result as JSON."),
     BRIDGE("--weave-bridge NAME", HostResourceNames.DEFAULT_BRIDGE, "The name of the containers' bridge."),
     DATAPATH_NAME("--datapath NAME", HostResourceNames.DEFAULT_DATAPATH, "The name of the openvswitch datapath."),

@@ -73,7 +73,10 @@ public final class DirectRoutingFeature implements Feature<DirectRoutingFeature.
     @Override
     public Map<String, Long> plottedOctets(DirectRoutingStatus status) {
         return Map.of(
-                "received", status.received().bytes(), "sent", status.sent().bytes());
+                "directReceived",
+                status.received().bytes(),
+                "directSent",
+                status.sent().bytes());
     }
 
     @Override

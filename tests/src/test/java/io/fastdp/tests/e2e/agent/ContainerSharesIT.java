@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,7 +154,7 @@ class ContainerSharesIT {
             case RARE_FRAMES ->
                 () -> {
                     int first = 300 * rounds[0]++;
-                    sendFrames(
+                    offender.sendFrames(
                             300,
                             each -> towardsRemote + own + "81000005%04x".formatted(0x1000 + (first + each) % 0x7000));
                 };
@@ -167,7 +166,7 @@ class ContainerSharesIT {
             case MAC_ADDRESSES ->
                 () -> {
                     int first = 300 * rounds[0]++;
-                    sendFrames(300, each -> towardsRemote + "0277%08x".formatted(first + each) + "88b5");
+                    offender.sendFrames(300, each -> towardsRemote + "0277%08x".formatted(first + each) + "88b5");
                 };
         };
     }
@@ -208,27 +207,7 @@ class ContainerSharesIT {
         return new DatagramPacket(message, message.length, new InetSocketAddress(gateway, 53));
     }
 
-    private void sendFrames(int count, IntFunction<String> headerInHex) {
-        String device = offender.device();
-        LinkIndex card = Lab.routing(
-                offender.toString(),
-                route -> route.links().get(device).orElseThrow().index());
-        lab.inside(offender.toString(), () -> {
-            try (NeighbourSocket socket = NeighbourSocket.ofArp(card, device)) {
-                for (int i = 0; i < count; i++) {
-                    socket.send(
-                            ByteBuffer.allocate(64)
-                                    .put(HexFormat.of().parseHex(headerInHex.apply(i)))
-                                    .array(),
-                            card);
-                    Thread.sleep(1);
-                }
-            }
-            return count;
-        });
-    }
-
-    /** Sends up to 10 000 frames a second, each to a new MAC address, until the container is detached. */
+    /** Sends up to 50 000 frames a second, each to a new MAC address, until the container is detached. */
     private void sendToUnknownAddresses(String source) {
         String device = offender.device();
         LinkIndex card = Lab.routing(
@@ -238,7 +217,7 @@ class ContainerSharesIT {
         sockets.add(socket);
         int[] sent = {0};
         untilClosed(() -> {
-            for (int i = 0; i < 100; i++) {
+            for (int i = 0; i < 500; i++) {
                 byte[] header = HexFormat.of().parseHex("0278%08x".formatted(sent[0]++) + source + "0800");
                 socket.send(ByteBuffer.allocate(64).put(header).array(), card);
             }

@@ -16,6 +16,7 @@ import io.fastdp.tests.lab.faultplan.cluster.Host;
 import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
 import io.fastdp.tests.lab.faultplan.cluster.Violations;
 import io.fastdp.tests.lab.faultplan.invariants.FullMesh;
+import io.fastdp.tests.lab.faultplan.invariants.ListedMembers;
 import io.fastdp.tests.lab.faultplan.invariants.NoGrowth;
 import io.fastdp.tests.lab.faultplan.invariants.NothingLeft;
 import io.fastdp.tests.lab.faultplan.invariants.RangeReclaimed;
@@ -82,6 +83,11 @@ class FaultInvariantsIT {
                 "sabotage-password", Plan.parse("nodes 2 no-openvswitch password; check"), Environment::program)) {
             run.assertPasses();
             run.checker().limitTo(Duration.ZERO);
+            expect(
+                    run,
+                    () -> run.checker()
+                            .await(new ListedMembers(List.of(run.cluster().host(1)))),
+                    Kind.MEMBERS);
             Lab.shell("rm " + run.cluster().host(1).passwords().file()).orFail();
             expect(run, () -> run.checker().await(new ValidInvitation(run.cluster())), Kind.INVITATION);
             run.perform("stop 1 term");

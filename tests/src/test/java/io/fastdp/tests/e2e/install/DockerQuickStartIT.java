@@ -74,7 +74,8 @@ class DockerQuickStartIT {
 
     @Test
     void quickStartLeadsToAnEncryptedPingAndCleansUp() throws IOException {
-        Page page = Page.read("docs/start/quickstart-docker.md").replacing(BUILD, "");
+        Page page = EncryptedPing.forThisKernel(Page.read("docs/start/quickstart-docker.md"))
+                .replacing(BUILD, "");
 
         assertEncryptedPing(follow(page.before("Clean up")));
 
@@ -86,7 +87,7 @@ class DockerQuickStartIT {
     }
 
     private void assertEncryptedPing(String output) {
-        EncryptedPing.assertShownIn(output + host2.shell("fastdp status connections"));
+        EncryptedPing.assertShownIn(output);
         assertThat(output)
                 .contains("joined: traffic to host1 is encrypted"
                         + (Environment.encryptedOverlay().equals("fastdp")

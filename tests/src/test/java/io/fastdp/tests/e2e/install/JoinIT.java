@@ -60,7 +60,7 @@ class JoinIT {
         assertRefused(first, "setpriv --reuid=65534 fastdp invite", "as root");
         assertRefused(second, "head -c 200 /root/invitation | " + BOOTSTRAP + "--join -", "damaged");
         assertRefused(second, BOOTSTRAP + "--join $(cat /root/invitation)", "other users can read arguments");
-        assertRefused(second, JOIN + " --flags --mtu=1300", "the invitation has --mtu=0");
+        assertRefused(second, JOIN + " --flags --mtu=1300", "the network has --mtu=0");
         assertRefused(second, JOIN + " --flags --name=" + first.shell("fastdp report -f {{.Router.Name}}"), "cloned");
         first.shell("iptables -I INPUT -p tcp --dport 6783 -j DROP");
         assertRefused(second, JOIN, "allow that TCP port");

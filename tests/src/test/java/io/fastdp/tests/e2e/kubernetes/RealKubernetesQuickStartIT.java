@@ -76,7 +76,7 @@ class RealKubernetesQuickStartIT {
     }
 
     private Page page() throws IOException {
-        return Page.read("docs/start/quickstart-kubernetes.md")
+        return EncryptedPing.forThisKernel(Page.read("docs/start/quickstart-kubernetes.md"))
                 .replacing(
                         "\"192.0.2.11 192.0.2.12\"",
                         "\"%s %s\"".formatted(lab.node(1).address(), lab.node(2).address()))

@@ -48,6 +48,15 @@ final class ContainerSteps {
         containers.kill(existing(slot));
     }
 
+    /** Lets a container exceed its share of MAC addresses, and removes it. The others must lose nothing. */
+    void misbehave(String slot) {
+        Container container = existing(slot);
+        require(container.host().isCurrent() && container.host().agent().answers(), "an agent that enforces shares");
+        String own = container.pod().mac().replace(":", "");
+        container.pod().sendFrames(1500, each -> own + "0277%08x".formatted(each) + "88b5");
+        containers.remove(container);
+    }
+
     /** Removes the slot's container, if there is one, and starts another with any address. */
     void replace(String slot, Host host, Attachment attachment) {
         requireUsable(host, attachment);

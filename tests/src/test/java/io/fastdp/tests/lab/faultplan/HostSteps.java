@@ -7,7 +7,9 @@ import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.faultplan.cluster.Attachment;
 import io.fastdp.tests.lab.faultplan.cluster.Container;
 import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
+import io.fastdp.tests.lab.faultplan.cluster.Feature;
 import io.fastdp.tests.lab.faultplan.cluster.Host;
+import io.fastdp.tests.lab.faultplan.invariants.ListedMembers;
 import io.fastdp.tests.lab.faultplan.invariants.NothingLeft;
 import io.fastdp.tests.lab.faultplan.invariants.RangeReclaimed;
 import java.time.Duration;
@@ -89,6 +91,7 @@ final class HostSteps {
         }
         Await.pause(AUDIT);
         run.checker().checkTraffic();
+        run.checker().await(new ListedMembers(cluster.peersOf(host)));
     }
 
     /** Runs {@code fastdp reset}, which may refuse if no peer can take the host's addresses. */
@@ -121,6 +124,27 @@ final class HostSteps {
         require(Set.of(host).containsAll(withoutState), "that all other hosts have their state");
         withoutState.add(host);
         cluster.traffic().allowLoss(host);
+    }
+
+    /** Without a password, the members must be told to admit a removed host again. */
+    void readmit() {
+        for (Host returning : withoutState) {
+            cluster.peersOf(returning).stream()
+                    .filter(member -> !member.has(Feature.PASSWORD))
+                    .forEach(member -> member.agent()
+                            .api()
+                            .request("POST", "/connect?peer=" + returning.node().address()));
+        }
+    }
+
+    /** Boots a host from the disk that it had at the last check, while all other hosts are reachable. */
+    void restore(Host host) {
+        require(host.isCurrent() && host.hasSnapshot(), "a snapshot, and an agent that compares its ring");
+        run.recovery().heal();
+        loseState(host);
+        host.powerOff();
+        host.restoreSnapshot();
+        run.recovery().heal();
     }
 
     void onHealed() {

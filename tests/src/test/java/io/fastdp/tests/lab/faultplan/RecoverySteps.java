@@ -49,7 +49,10 @@ final class RecoverySteps {
                                 .orFail());
             }
         }
-        run.checker().await(new FullMesh(cluster));
+        run.checker().await(found -> {
+            run.hosts().readmit();
+            new FullMesh(cluster).check(found);
+        });
         run.checker()
                 .await(found -> found.expect(
                         cluster.containers().catchUp(), Kind.NO_ANSWER, "the cleanup of a container fails"));
@@ -83,6 +86,7 @@ final class RecoverySteps {
     void check() {
         heal();
         run.checker().checkAll();
+        cluster.hosts().forEach(Host::takeSnapshot);
         if (cluster.kernel().nftables()) {
             cluster.hosts().forEach(cluster.wire()::onGuarded);
             cluster.hosts().stream().filter(Host::isCurrent).forEach(cluster.probes()::start);

@@ -48,6 +48,7 @@ public enum StepType {
             NODE,
             ATTACHMENT),
     CRASH(gentle(1), (run, in) -> run.containers().crash(in.word()), SLOT),
+    MISBEHAVE(gentle(1), (run, in) -> run.containers().misbehave(in.word()), SLOT),
     KILL_DURING_ADD(
             gentle(1),
             (run, in) -> run.containers().killDuringAdd(in.word(), in.host(), in.oneOf(Attachment.class), in.seconds()),
@@ -82,6 +83,7 @@ public enum StepType {
     CHANGE_PASSWORD(gentle(3), (run, in) -> run.passwords().advance(in.host()), NODE),
     REBOOT(harsh(2), (run, in) -> run.hosts().reboot(in.host()), VICTIM),
     WIPE(harsh(2), (run, in) -> run.hosts().wipe(in.host()), VICTIM),
+    RESTORE(harsh(1), (run, in) -> run.hosts().restore(in.host()), VICTIM),
     FAIL_OVER(harsh(2), (run, in) -> run.hosts().failOver(in.host(), in.host()), VICTIM, PEER),
     RMPEER(harsh(1), (run, in) -> run.hosts().removePeer(in.host(), in.host()), VICTIM, PEER),
     RESET(harsh(2), (run, in) -> run.hosts().reset(in.host()), VICTIM),

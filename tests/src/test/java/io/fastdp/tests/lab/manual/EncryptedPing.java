@@ -15,11 +15,18 @@ public final class EncryptedPing {
 
     private EncryptedPing() {}
 
+    /** On a kernel that cannot encrypt, {@code fastdp nodes} reports sleeve as a problem and must exit with 1. */
+    public static Page forThisKernel(Page page) {
+        return Environment.encryptedOverlay().equals("fastdp")
+                ? page
+                : page.replacing("fastdp nodes\n", "fastdp nodes && exit 9 || [ $? = 1 ]\n");
+    }
+
     /** Checks what the commands of a page printed. */
     public static void assertShownIn(String output) {
         assertThat(output)
                 .contains("3 packets transmitted, 3 packets received")
-                .containsPattern("established +encrypted +" + Environment.encryptedOverlay());
+                .containsPattern(" up +%s encrypted ".formatted(Environment.encryptedOverlay()));
     }
 
     /**

@@ -28,6 +28,7 @@ public final class Host {
     private Path program = Environment.program();
     private Node node;
     private Optional<HostChange> change = Optional.empty();
+    private Optional<Path> snapshot = Optional.empty();
     private boolean hasSecondAddress;
     private boolean on;
     private int boots;
@@ -157,6 +158,23 @@ public final class Host {
 
     public String dbPrefixFlag() {
         return "--db-prefix=" + disk().resolve("weave");
+    }
+
+    /** Copies the disk of a running agent. A file may be replaced meanwhile, so the copy is repeated until it succeeds. */
+    public void takeSnapshot() {
+        Path copy = cluster.lab().directory(this + "-snapshot");
+        Lab.shell("until rm -rf %1$s && cp -a %2$s %1$s; do :; done".formatted(copy, disk()))
+                .orFail();
+        snapshot = Optional.of(copy);
+    }
+
+    public boolean hasSnapshot() {
+        return snapshot.isPresent();
+    }
+
+    public void restoreSnapshot() {
+        replaceDisk();
+        Lab.shell("cp -a %s/. %s".formatted(snapshot.orElseThrow(), disk())).orFail();
     }
 
     /** Gives the next agent an empty disk. */

@@ -31,6 +31,7 @@ public record Violation(Kind kind, String detail) {
         STALE_ENTRY,
         UNGUARDED_ADDRESS,
         DOCTOR,
+        MEMBERS,
         INVITATION,
         LOG,
         GROWTH,

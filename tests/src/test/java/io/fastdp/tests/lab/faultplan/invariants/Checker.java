@@ -38,6 +38,7 @@ public final class Checker {
         await(new QuietDrops(cluster));
         await(new RecordedFlows(cluster));
         await(new ClosedGateways(cluster));
+        await(new ListedMembers(cluster.hosts()));
         await(new ValidInvitation(cluster));
         await(new FullMesh(cluster));
         await(found -> cluster.traffic().connectAll());

@@ -1,4 +1,4 @@
-package io.fastdp.agent.cli.invitation;
+package io.fastdp.agent.feature;
 
 import com.google.common.base.Preconditions;
 import com.google.common.collect.ImmutableSet;
@@ -6,7 +6,6 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.fastdp.agent.feature.Features;
 import io.fastdp.feature.flag.FeatureFlag;
 import io.fastdp.feature.flag.Flag;
 import io.fastdp.feature.flag.FlagReader;
@@ -76,7 +75,7 @@ public record NetworkFlags(Map<Flag, String> values) {
     }
 
     /** Reads the result of {@link #byName}. No other flag is accepted, and no value that would need quotes. */
-    static NetworkFlags named(Map<String, String> byName) throws IOException {
+    public static NetworkFlags named(Map<String, String> byName) throws IOException {
         Map<Flag, String> values = new TreeMap<>(Flag.order());
         for (Map.Entry<String, String> each : byName.entrySet()) {
             Preconditions.checkArgument(
@@ -96,6 +95,13 @@ public record NetworkFlags(Map<Flag, String> values) {
         values.forEach((flag, value) -> byName.put(flag.flagName(), value));
         EXPLICIT.forEach(flag -> byName.put(flag.flagName(), get(flag)));
         return byName;
+    }
+
+    /** Selects those entries of {@link #byName} that all members must share. */
+    public static Map<String, String> binding(Map<String, String> byName) {
+        return ImmutableSortedMap.copyOf(Maps.filterKeys(
+                byName,
+                name -> Features.flagNamed(name).filter(BINDING::contains).isPresent()));
     }
 
     public String get(Flag flag) {
