@@ -5,7 +5,8 @@
  * release calls even without an agent, which later frees what is unused. While no agent is running, it also forwards the DNS
  * queries of containers (standby.c).
  *
- * usage: fastdp-docker    returns once the sockets are listening, and continues as a daemon
+ * usage: fastdp-docker                               returns once the sockets are listening, and continues as a daemon
+ *        fastdp-docker --forward-dns REGISTRATION    only forwards DNS queries, for the containers that outlive an uninstall
  *
  * Request to the agent: "DRIVER METHOD\n" and Docker's JSON. Response: the JSON for Docker.
  */
@@ -27,6 +28,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "forwarder.h"
 #include "standby.h"
 
 enum { LIMIT = 1 << 20, RESPONSE_SECONDS = 8, RELEASE_SECONDS = 2, DRIVERS = 3, RETRY_MICROSECONDS = 50000 };
@@ -312,6 +314,10 @@ static void handle_events(void)
 
 int main(int count, char **arguments)
 {
+    static struct forwarder_settings settings;
+    if (count == 3 && !strcmp(arguments[1], "--forward-dns") && strlen(arguments[2]) < SETTINGS_LIMIT &&
+        forwarder_parse(arguments[2], &settings))
+        forwarder_run(&settings);
     if (count != 1) {
         fprintf(stderr, "usage: %s\n", arguments[0]);
         return 2;

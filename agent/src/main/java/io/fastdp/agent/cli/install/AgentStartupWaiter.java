@@ -4,13 +4,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ReportReader;
-import io.fastdp.docker.DaemonSettings;
 import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,7 +16,6 @@ import java.util.Optional;
  */
 record AgentStartupWaiter(InstallHost host, AgentClient agent) {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final String DOCKER_SETTINGS = "/etc/docker/daemon.json";
 
     /** The service may be down for this many polls, which is long enough for systemd to restart it twice. */
     private static final int MAX_POLLS_DOWN = 10;
@@ -43,14 +39,11 @@ record AgentStartupWaiter(InstallHost host, AgentClient agent) {
     }
 
     /** @param awaitsElection whether the range stays undivided until enough of the configured peers are connected */
-    void report(ServiceConfig config, boolean awaitsElection, PrintStream out) {
+    void report(boolean awaitsElection, PrintStream out) {
         out.println("the agent runs; 'fastdp status connections' shows its peers");
         if (awaitsElection && allocatorLacksRing()) {
             // The page then begins with what the allocator is waiting for.
             page("/status/ipam").flatMap(text -> text.lines().findFirst()).ifPresent(out::println);
-        }
-        if (config.servesDocker()) {
-            page("/dns-address").flatMap(this::dockerDns).ifPresent(note -> note.print(out));
         }
     }
 
@@ -63,30 +56,9 @@ record AgentStartupWaiter(InstallHost host, AgentClient agent) {
         }
     }
 
-    /** The installer leaves Docker's settings to the operator, because a change requires a restart of Docker. */
-    private Optional<InstallCheckResult> dockerDns(String address) {
-        List<String> servers = dockerNameServers();
-        if (address.isEmpty() || servers.equals(List.of(address))) {
-            return Optional.empty();
-        }
-        String fix = "write {\"dns\": [\"" + address + "\"]} into " + DOCKER_SETTINGS + " and restart Docker";
-        return Optional.of(
-                servers.contains(address)
-                        ? InstallCheckResult.note(
-                                "Docker has other name servers besides the agent; musl (Alpine) queries all at once and misses names",
-                                fix)
-                        : InstallCheckResult.note(
-                                "containers resolve the names of containers on other hosts only if Docker uses the agent for DNS",
-                                fix + ", or use 'docker run $(fastdp dns-args)'"));
-    }
-
-    private List<String> dockerNameServers() {
-        try {
-            return DaemonSettings.read(Files.readAllBytes(host.path(DOCKER_SETTINGS)))
-                    .dns();
-        } catch (IOException e) {
-            return List.of(); // Docker uses no servers from a missing or malformed file either.
-        }
+    /** Returns the address of the agent's DNS server, if Docker can use it. */
+    Optional<String> dnsAddress() {
+        return page("/dns-address").filter(address -> !address.isEmpty());
     }
 
     private Optional<String> page(String target) {

@@ -26,6 +26,7 @@ import java.util.Optional;
 public final class BootstrapCommand {
     static final String USAGE = """
             usage: fastdp bootstrap plan DIRECTORY [OPTION ...] | await [--peers] | joined | ready | reset [--force] | hand-back
+                   | advise-dns | adopt-dns | release-dns
                    internal steps of bootstrap-node; run that script instead\
             """;
 
@@ -34,6 +35,9 @@ public final class BootstrapCommand {
      * connection is not in the kernel. The JVM itself never exits with it.
      */
     static final int PROBLEMS = 10;
+
+    /** The exit status of {@code adopt-dns} and {@code release-dns} if they have changed Docker's settings. */
+    private static final int CHANGED = 11;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -54,11 +58,19 @@ public final class BootstrapCommand {
         InstallHost host = InstallHost.of(Optional.empty());
         ServiceConfig config = ServiceConfig.of(host);
         AgentClient agent = new AgentClient(config.agentAddress());
+        AgentStartupWaiter startup = new AgentStartupWaiter(host, agent);
+        DockerNameServer docker = new DockerNameServer(host, console.out());
         List<String> rest = new ArrayList<>(arguments.subList(1, arguments.size()));
         return switch (arguments.get(0)) {
-            case "await" -> await(new AgentStartupWaiter(host, agent), config, rest.contains("--peers"));
+            case "await" -> await(startup, config, rest.contains("--peers"));
             case "joined" -> joined(JoinOutcome.await(agent, POLL_INTERVAL));
-            case "ready" -> new AgentStartupWaiter(host, agent).isReady() ? Console.OK : Console.FAILED;
+            case "ready" -> startup.isReady() ? Console.OK : Console.FAILED;
+            case "advise-dns" -> {
+                startup.dnsAddress().ifPresent(docker::advise);
+                yield Console.OK;
+            }
+            case "adopt-dns" -> startup.dnsAddress().map(docker::adopt).orElse(false) ? CHANGED : Console.OK;
+            case "release-dns" -> docker.release() ? CHANGED : Console.OK;
             case "reset" -> {
                 rest.addAll(config.resetFlags());
                 yield new ResetCommand(agent, console).run(rest);
@@ -105,7 +117,7 @@ public final class BootstrapCommand {
             return Console.FAILED;
         }
         // After --new or --join, an invitation divides the range.
-        startup.report(config, gavePeers || !config.isEnrolled(), console.out());
+        startup.report(gavePeers || !config.isEnrolled(), console.out());
         return Console.OK;
     }
 }

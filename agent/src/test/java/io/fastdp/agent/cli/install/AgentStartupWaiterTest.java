@@ -3,10 +3,8 @@ package io.fastdp.agent.cli.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.ScriptedAgent;
-import io.fastdp.feature.cli.UsageException;
 import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,37 +63,9 @@ class AgentStartupWaiterTest {
                 """.formatted(entries.isEmpty() ? "" : ipam);
         agent.on("GET /report?tables=false", 200, report).on("GET /status/ipam", 200, "first line\nsecond line\n");
 
-        startup().report(ServiceConfig.INITIAL, true, agent.console().out());
+        startup().report(true, agent.console().out());
 
         assertThat(agent.out()).isEqualTo(RUNS + (reported ? "first line\n" : ""));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "{} | only if Docker uses the agent for DNS",
-                "{\"dns\": [\"192.0.2.1\"]} | write {\"dns\": [\"172.17.0.1\"]} into /etc/docker/daemon.json",
-                "{\"dns\": [\"172.17.0.1\", \"192.0.2.1\"]} | other name servers besides the agent"
-            })
-    void dockerShouldUseOnlyTheAgentForDns(String settings, String note) throws Exception {
-        assertThat(reportWithDocker(settings)).contains(note);
-    }
-
-    @Test
-    void correctSettingsOfDockerNeedNoNote() throws Exception {
-        assertThat(reportWithDocker("{\"dns\": [\"172.17.0.1\"]}")).isEqualTo(RUNS);
-    }
-
-    private String reportWithDocker(String settings) throws IOException, UsageException {
-        Files.writeString(Files.createDirectories(root.resolve("etc/docker")).resolve("daemon.json"), settings);
-        agent.on("GET /dns-address", 200, "172.17.0.1");
-        startup()
-                .report(
-                        ServiceConfig.INITIAL.updated(InstallOptions.of(InstallOptions.parse(List.of("--docker")))),
-                        true,
-                        agent.console().out());
-        return agent.out();
     }
 
     private AgentStartupWaiter startup() {

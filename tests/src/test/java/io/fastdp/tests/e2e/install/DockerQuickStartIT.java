@@ -81,8 +81,8 @@ class DockerQuickStartIT {
 
         follow(page.from("Clean up"));
         for (SystemdHost host : List.of(host1, host2)) {
-            assertThat(host.shell("docker ps -a; docker network ls; ip link; ls /root /etc /opt"))
-                    .doesNotContain("fastdp", "weave", IMAGE);
+            assertThat(host.shell("docker ps -a; docker network ls; ip link; ls /root /etc /etc/docker /opt"))
+                    .doesNotContain("fastdp", "weave", "daemon.json", IMAGE);
         }
     }
 

@@ -59,12 +59,11 @@ class SystemdHostIT {
     /** The only peer never answers, so the agent is ready without any. */
     private static void install(SystemdHost host) {
         host.shell("dpkg --install /root/fastdp.deb");
-        String setting = "{\"dns\": [\"" + NAME_SERVER + "\"]}";
+        host.shell("echo '{\"labels\": [\"kept=yes\"]}' >/etc/docker/daemon.json");
 
         assertThat(host.shell(BOOTSTRAP + " --docker --no-password --flags --ipalloc-init=consensus=1 192.0.2.12"))
-                .contains("the agent runs", setting);
+                .contains("the agent runs", "restarted Docker, which ran no container");
 
-        host.shell("echo '" + setting + "' >/etc/docker/daemon.json; systemctl restart docker");
         host.shell("docker " + DockerNode.CREATE_NETWORK + "--subnet 10.32.0.0/12 lab");
         host.shell("docker network create -d weavemesh --ipam-driver weavemesh --subnet 10.32.0.0/12 weave");
         host.shell(RUN + "--name web --network lab" + SERVE);
@@ -142,10 +141,18 @@ class SystemdHostIT {
     }
 
     private static void purge(SystemdHost host) {
+        String started = host.shell("docker inspect -f {{.State.StartedAt}} plain");
+
         assertThat(host.shell("dpkg --purge fastdp"))
                 .contains("disconnected the container web", "removed Docker's network lab")
-                .contains("Docker still uses " + NAME_SERVER + " for DNS");
+                .contains("Docker uses " + NAME_SERVER + " for DNS until it restarts");
 
+        assertThat(host.shell("cat /etc/docker/daemon.json"))
+                .contains("kept=yes")
+                .doesNotContain("dns");
+        assertThat(host.shell("docker inspect -f {{.State.StartedAt}} plain")).isEqualTo(started);
+        host.await(OUTSIDE);
+        host.shell("systemctl restart docker && systemctl stop fastdp-dns-forwarder");
         assertThat(host.shell("docker network ls --format {{.Name}}").lines()).doesNotContain("lab", "weave");
         assertThat(host.shell("find /etc /opt /usr /var/lib /run/docker /run/fastdp* -name 'fastdp*' 2>/dev/null || :"))
                 .isEmpty();
