@@ -28,6 +28,7 @@ public enum AgentFile {
     SERVICE_RANGES("service-ranges", Lifetime.UNTIL_RESET),
     ALLOWED_ADDRESSES("allowed-addresses", Lifetime.UNTIL_RESET),
     CLUSTER_POLICIES("cluster-policies", Lifetime.UNTIL_RESET),
+    ISOLATED("isolated", Lifetime.UNTIL_RESET),
     NO_HOST_RULES("no-host-rules", Lifetime.UNTIL_RESET),
     EVENTS("events", Lifetime.UNTIL_RESET),
     FLOWS("flows", Lifetime.UNTIL_RESET),

@@ -10,7 +10,6 @@ import io.fastdp.feature.flag.LaunchFlag;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -54,8 +53,7 @@ record FirstInstallation(InstallHost host, InstallOptions options, Path staging,
         NetworkLookup network = host.live()
                 ? NetworkLookup.run(peers, port, password, host.addresses().list())
                 : new NetworkLookup(List.of(), List.of(), List.of());
-        Optional<NetworkLookup.Member> member =
-                network.members().stream().max(Comparator.comparing(NetworkLookup.Member::announcesAllFlags));
+        Optional<NetworkLookup.Member> member = network.bestInformed();
         if (member.isPresent()) {
             return follow(member.get());
         }

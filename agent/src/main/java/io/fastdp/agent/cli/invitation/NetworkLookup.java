@@ -16,6 +16,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +97,11 @@ public record NetworkLookup(List<Member> members, List<Refusal> refusals, List<S
             }
         });
         return new NetworkLookup(List.copyOf(members), List.copyOf(refusals), List.copyOf(failures));
+    }
+
+    /** Prefers a member that announces all flags. */
+    public Optional<Member> bestInformed() {
+        return members.stream().max(Comparator.comparing(Member::announcesAllFlags));
     }
 
     private static Reply probe(String peer, int port, Optional<Secret> password, List<InetAddress> own)

@@ -80,6 +80,11 @@ public final class FlagValues implements FlagReader {
         return set.containsKey(flag);
     }
 
+    /** Whether the command line or the environment has a value for the flag. */
+    boolean isSet(Flag flag) {
+        return isGiven(flag) || fallback.containsKey(flag);
+    }
+
     @Override
     public String text(Flag flag) {
         List<String> values = set.get(flag);

@@ -132,11 +132,14 @@ public final class LaunchCommand {
         Optional<PasswordFile> passwordFile = readPassword(values);
         LaunchConfig read = LaunchConfigReader.read(values, new HostIdentity().hostName());
         LaunchConfigReader.checkComplete(values);
+        LogOutput.standardError().level(read.logLevel());
+        if (new IsolationDefault(read, values).apply()) {
+            read = LaunchConfigReader.read(values, new HostIdentity().hostName());
+        }
         LaunchConfig config = PasswordReader.open(values, passwordFile)
                 .map(read::with)
                 .orElse(read)
                 .withPeerName(peerName(values));
-        LogOutput.standardError().level(config.logLevel());
         Logger log = LoggerFactory.getLogger(LaunchCommand.class);
         log.info("{}", config.optionLine());
         log.info("weave  {}", ProgramVersion.text());

@@ -89,7 +89,8 @@ public enum LaunchFlag implements Flag {
                     + NetworkRole.SECONDARY_RANGE + ". All nodes need this flag."),
     ISOLATE_SUBNETS(Group.FORWARDING, """
             Make each subnet of the range, except the default one, a network that no other container and no host can
-            reach. All nodes need this flag. Running containers join their networks when they are recreated."""),
+            reach. All nodes need the same value. Running containers join their networks when they are recreated. At its
+            first start with --plugin, an agent takes the value from its peers, and turns the flag on if none answers."""),
     WEAVE_BRIDGE(Group.FORWARDING, Kind.TEXT, "NAME", HostResourceNames.DEFAULT_BRIDGE, """
             The name of the bridge to which containers are attached."""),
     DATAPATH(Group.FORWARDING, Kind.TEXT, "NAME", "", """

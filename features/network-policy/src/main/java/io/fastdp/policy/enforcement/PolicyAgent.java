@@ -2,6 +2,7 @@ package io.fastdp.policy.enforcement;
 
 import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.firewall.table.FamilyProbe;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.watch.ClusterWatch;
 import io.fastdp.netlink.NetlinkException;
@@ -113,7 +114,7 @@ public final class PolicyAgent implements PolicyControl {
     private static CompilerSettings settings(String node, PolicyOptions options, NetlinkKernel kernel) {
         boolean guards = true;
         try {
-            PolicyTables.probe(kernel, NftFamily.BRIDGE);
+            FamilyProbe.run(kernel, NftFamily.BRIDGE);
         } catch (NetlinkException e) {
             LOG.warn(
                     "Pods can spoof source addresses, and network policies do not apply to multicast and broadcast,"

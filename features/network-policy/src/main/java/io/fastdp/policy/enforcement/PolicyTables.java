@@ -1,11 +1,6 @@
 package io.fastdp.policy.enforcement;
 
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.nft.NftFamily;
-import io.fastdp.netlink.nft.NftNetlink;
-import io.fastdp.netlink.nft.TableChanges;
-import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.kernel.KernelTables;
 import io.fastdp.policy.table.SetSpec;
 import io.fastdp.policy.table.Table;
@@ -54,12 +49,4 @@ interface PolicyTables extends Closeable {
 
     @Override
     void close();
-
-    /** Tests whether a kernel supports tables of a family, by creating and deleting one in a single transaction. */
-    static void probe(NetlinkKernel kernel, NftFamily family) throws NetlinkException {
-        TableChanges table = new TableChanges(new TableName(family, "fastdp-trial"));
-        try (NftNetlink nft = NftNetlink.open(kernel)) {
-            nft.commit(List.of(table.addTable(), table.deleteTable()));
-        }
-    }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.policy.enforcement;
 
 import io.fastdp.base.retry.RetryTimer;
+import io.fastdp.firewall.table.FamilyProbe;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftFamily;
@@ -37,7 +38,7 @@ final class RetryingPolicyTables implements PolicyTables {
     private void open() {
         retry.attempted(clock.get());
         try {
-            PolicyTables.probe(kernel, NftFamily.INET);
+            FamilyProbe.run(kernel, NftFamily.INET);
             tables = KernelTables.open(kernel);
             missingFeature = Optional.empty();
         } catch (NetlinkException e) {
