@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
@@ -148,14 +149,18 @@ final class AntiEntropy {
         });
     }
 
-    /** Offers a new neighbour the parts that concern the two of us. */
+    /** Offers a new neighbour the parts that concern the two of us. The first one is also asked about absent peers. */
     void greet(MeshLink link) {
         Set<PeerName> owners =
                 Set.of(dependencies.peers().selfSummary().name(), link.remote().name(), ComparedGossiper.SHARED);
+        boolean isFirst = dependencies.peers().topology().self().connections().size() <= 1;
         eachChannel((channel, gossiper) -> {
             // The topology channel sends its own greeting.
             if (!channel.equals(TopologyDeltaGossiper.CHANNEL)) {
                 send(link, ComparisonMessage.Kind.OFFER, channel, gossiper.digestsOf(owners));
+            }
+            if (isFirst && gossiper.outlivesOwners()) {
+                send(link, ComparisonMessage.Kind.CHECKSUM, channel, checksum(digests(gossiper)));
             }
         });
     }
@@ -167,8 +172,16 @@ final class AntiEntropy {
         });
     }
 
-    /** Without the parts of peers that have left the mesh, which each peer forgets at another time. */
+    /** Most channels leave out the parts of peers that have left the mesh, which each peer forgets at another time. */
     private Map<PeerName, Long> digests(ComparedGossiper gossiper) {
+        if (gossiper.outlivesOwners()) {
+            // A message holds no more. Sorting makes all peers choose the same parts.
+            TreeMap<PeerName, Long> all = new TreeMap<>(gossiper.digests());
+            while (all.size() > Topology.MOST_PEERS) {
+                all.pollLastEntry();
+            }
+            return all;
+        }
         Topology topology = dependencies.peers().topology();
         Map<PeerName, Long> digests = new LinkedHashMap<>(gossiper.digests());
         digests.keySet()

@@ -27,6 +27,6 @@ public record DnsOptions(
         Path resolvConf) {
     public static final int DNS_PORT = 53;
 
-    /** @param server empty if the DNS server is off */
+    /** Holds no options if the DNS server is off. */
     public record Settings(Optional<DnsOptions> server) {}
 }

@@ -91,6 +91,11 @@ final class MemberGossip implements ComparedGossiper {
     }
 
     @Override
+    public boolean outlivesOwners() {
+        return true;
+    }
+
+    @Override
     public Map<PeerName, Long> digests() {
         return members.digests();
     }

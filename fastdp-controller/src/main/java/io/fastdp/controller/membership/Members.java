@@ -361,12 +361,12 @@ public final class Members implements Admission, Closeable {
     private synchronized List<Problem> problems() {
         List<Problem> all = new ArrayList<>(refusals.problems(this::admits, clock.get()));
         // An agent that is shutting down ends one handshake like an agent with another password.
-        passwordFailures.entrySet().stream()
-                .filter(each -> each.getCount() > 1)
-                .flatMap(each -> table.get(view.absent().getOrDefault(each.getElement(), PeerName.UNKNOWN)).stream()
+        passwordFailures.elementSet().stream()
+                .filter(each -> passwordFailures.count(each) > 1)
+                .flatMap(each -> table.get(view.absent().getOrDefault(each, PeerName.UNKNOWN)).stream()
                         .map(member -> new Problem(
                                 ProblemCode.MEMBER_PASSWORD,
-                                member.label() + " at " + InetAddresses.toAddrString(each.getElement())
+                                member.label() + " at " + InetAddresses.toAddrString(each)
                                         + " has another password, so it has probably missed a change",
                                 Optional.of(member.name().toString()))))
                 .limit(MAX_REPORTED)

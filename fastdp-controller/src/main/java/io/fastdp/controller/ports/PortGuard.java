@@ -12,6 +12,7 @@ import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.MeshOptions;
+import io.fastdp.controller.membership.KnownMember;
 import io.fastdp.controller.membership.Members;
 import io.fastdp.controller.ports.PortPlan.Ports;
 import io.fastdp.controller.ports.PortPlan.Senders;
@@ -77,6 +78,9 @@ public final class PortGuard implements Closeable {
 
     /** Each value of {@code --port} in the network adds rules that every packet passes. */
     private static final int MAX_PORT_RANGES = 16;
+
+    /** The ports of this many removed members stay guarded. With iptables, each address costs a rule. */
+    private static final int MAX_REMOVED = 64;
 
     /** It has the addresses of all Services on every node, and the rules cover the host's own addresses anyway. */
     private static final String IPVS_DEVICE = "kube-ipvs0";
@@ -255,6 +259,12 @@ public final class PortGuard implements Closeable {
     /** An announcement outlasts its node's membership, so it counts only while the mesh or the list of members has the node. */
     private Targets targets(Set<InetAddress> known) {
         Set<InetAddress> addresses = new HashSet<>(known);
+        // A removed host may be running without knowing that, and would still trust this node's address.
+        members.entries().stream()
+                .filter(KnownMember::hasLeft)
+                .sorted(Comparator.comparingLong(KnownMember::lastSeen).reversed())
+                .limit(MAX_REMOVED)
+                .forEach(each -> addresses.addAll(each.addresses()));
         Set<Ports> others = new HashSet<>();
         for (HostAddresses each : gossip.all().values()) {
             if (mesh.view().topology().peer(each.node()).isPresent()

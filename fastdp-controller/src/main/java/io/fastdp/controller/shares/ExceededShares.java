@@ -49,7 +49,7 @@ public final class ExceededShares {
     private record Excess(
             Optional<LinkIndex> port, String nameMeanwhile, CompletableFuture<String> name, Duration until) {}
 
-    /** @param runtimeNames asks the container runtime for a container's name; may block */
+    /** The function asks the container runtime for a container's name, and may block. */
     public ExceededShares(Supplier<Duration> clock, Function<Attachment, Optional<String>> runtimeNames) {
         this.clock = clock;
         this.runtimeNames = runtimeNames;

@@ -14,7 +14,7 @@ public final class FairPool {
     private final Consumer<InetAddress> onExcess;
     private final Multiset<InetAddress> held = HashMultiset.create();
 
-    /** @param onExcess is called with each refused client that holds more than an average share */
+    /** The listener is called with each refused client that holds more than an average share. */
     public FairPool(int capacity, Consumer<InetAddress> onExcess) {
         this.capacity = capacity;
         this.onExcess = onExcess;

@@ -22,6 +22,11 @@ public interface ComparedGossiper extends Gossiper {
     /** A number for each owner that changes with its part, and is the same at all peers that have it; 0 for an empty part. */
     Map<PeerName, Long> digests();
 
+    /** Whether a part is still compared after its owner has left the mesh; by default it is not. */
+    default boolean outlivesOwners() {
+        return false;
+    }
+
     /** The {@link #digests} of those of these owners that have one. */
     default Map<PeerName, Long> digestsOf(Set<PeerName> owners) {
         Map<PeerName, Long> some = new LinkedHashMap<>(digests());

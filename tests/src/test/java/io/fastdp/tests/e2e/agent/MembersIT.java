@@ -11,6 +11,7 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.run.Configuration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -53,9 +54,14 @@ class MembersIT {
 
             for (Node each : List.of(second, third)) {
                 awaitNodes(each, "PROBLEM\nnode02 .* -\nnode03 .* -\n$");
-                assertThat(each.fastdp("status", "targets").orFail().output()).isBlank();
-                assertThat(each.fastdp("status", "connections").orFail().output())
-                        .doesNotContain(first.address());
+                Supplier<String> dialled =
+                        () -> each.fastdp("status", "targets").orFail().output()
+                                + each.fastdp("status", "connections").orFail().output();
+                Await.until(
+                        "status without the founder",
+                        Lab.COMMAND_LIMIT,
+                        dialled,
+                        () -> !dialled.get().contains(first.address()));
             }
             assertThat(other.isAlive()).isTrue();
         }
@@ -90,7 +96,11 @@ class MembersIT {
                             .orFail()
                             .errors())
                     .isEmpty();
-            assertThat(member.fastdp("status", "targets").orFail().output()).isBlank();
+            Await.until(
+                    "empty list of targets",
+                    Lab.COMMAND_LIMIT,
+                    staying::log,
+                    () -> member.fastdp("status", "targets").orFail().output().isBlank());
             assertThat(member.fastdp("forget", "192.0.2.9").orFail().errors()).contains("192.0.2.9 is neither");
         }
     }
@@ -123,7 +133,7 @@ class MembersIT {
     private static String awaitNodes(Node node, String expected) {
         Pattern pattern = Pattern.compile(expected);
         CommandResult[] last = {node.fastdp("nodes")};
-        Await.until("a table like " + expected, Lab.COMMAND_LIMIT, () -> last[0].toString(), () -> {
+        Await.until("table like " + expected, Lab.COMMAND_LIMIT, () -> last[0].toString(), () -> {
             if (!pattern.matcher(last[0].output()).find()) {
                 last[0] = node.fastdp("nodes");
             }
