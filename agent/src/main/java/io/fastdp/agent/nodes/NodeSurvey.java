@@ -39,7 +39,7 @@ public final class NodeSurvey {
     private final Map<String, String> settings;
     private CompletableFuture<NodeTable> round = CompletableFuture.completedFuture(NodeTable.EMPTY);
 
-    /** @param settings the flags that all members must share */
+    /** The settings are the flags that all members must share. */
     public NodeSurvey(AgentControl agent, Map<String, String> settings) {
         this.agent = agent;
         this.settings = settings;

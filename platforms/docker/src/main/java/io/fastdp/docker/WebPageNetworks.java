@@ -31,7 +31,7 @@ public record WebPageNetworks(DockerStatus docker, Optional<DnsStatus> dns, Rout
                     (NameEntry each) -> Ipv4.toLong(each.address()))
             .thenComparing(NameEntry::container);
 
-    /** @param snapshots those of the features that are on */
+    /** Takes the snapshots of the features that are on. */
     public static WebPageNetworks of(DockerStatus docker, List<?> snapshots, RouterReport router) {
         return new WebPageNetworks(
                 docker,

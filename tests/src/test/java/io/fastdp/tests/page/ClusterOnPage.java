@@ -5,6 +5,8 @@ import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.http.MetricsSample;
+import io.fastdp.agent.http.WebPageFindings;
+import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.log.Problem;
@@ -55,6 +57,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /** Test data for the web page: a full mesh with a few faulty nodes, as its first node sees it. Immutable. */
@@ -63,6 +67,8 @@ public final class ClusterOnPage implements StubAgent {
     private static final int BLOCKED = 42;
     private static final int CUT_OFF = 61;
     private static final int AWAY = 88;
+    private static final int FULL = 150;
+    private static final String DISK_FULL = "cannot save addresses: no space left on device";
 
     private static final int SAMPLES = 239;
     private static final Duration PERIOD = Duration.ofSeconds(15);
@@ -76,7 +82,8 @@ public final class ClusterOnPage implements StubAgent {
         SNOOPING,
         ISOLATION,
         DOCKER,
-        NAT_TRAVERSAL
+        NAT_TRAVERSAL,
+        MEMBERS
     }
 
     private ClusterOnPage(List<String> nickNames, Feature feature) {
@@ -118,6 +125,11 @@ public final class ClusterOnPage implements StubAgent {
         return new ClusterOnPage(nickNames, Feature.NAT_TRAVERSAL);
     }
 
+    /** The same with the members' own reports: node 150 has a full disk, and a host that owns no addresses is dead. */
+    ClusterOnPage withMembers() {
+        return new ClusterOnPage(nickNames, Feature.MEMBERS);
+    }
+
     /** Its first agent's pages, with a doctor, and an hour behind them. */
     public Served serve() throws IOException {
         int port;
@@ -129,7 +141,7 @@ public final class ClusterOnPage implements StubAgent {
                 new LaunchConfig.Listeners(
                         Optional.empty(), address, Optional.empty(), Optional.empty(), false, Set.of()),
                 this,
-                () -> new NodeFindings(findings(), List.of()));
+                new Check());
         remember(api);
         URI page = URI.create("http://127.0.0.1:" + port + "/status");
         // Has the doctor look, so that its findings are there when a browser comes.
@@ -137,6 +149,42 @@ public final class ClusterOnPage implements StubAgent {
             first.readAllBytes();
         }
         return new Served(api, page);
+    }
+
+    private final class Check implements WebPageFindings.NodeCheck {
+        @Override
+        public NodeFindings run() {
+            List<Finding> found = new ArrayList<>(findings());
+            if (feature == Feature.MEMBERS) {
+                found.add(Finding.of(Finding.Severity.ERROR, nickName(FULL) + ": " + DISK_FULL, "free some space"));
+            }
+            return new NodeFindings(found, List.of());
+        }
+
+        @Override
+        public CompletionStage<NodeTable> nodes() {
+            List<NodeTable.Row> rows = feature == Feature.MEMBERS
+                    ? List.of(
+                            member(FULL, nickName(FULL), NodeTable.State.UP, DISK_FULL),
+                            member(size() + 1, "<i>dead", NodeTable.State.ABSENT, "it is down or cut off"))
+                    : List.of();
+            return CompletableFuture.completedFuture(new NodeTable(rows, List.of()));
+        }
+
+        private NodeTable.Row member(int node, String nickName, NodeTable.State state, String problem) {
+            boolean isUp = state == NodeTable.State.UP;
+            return new NodeTable.Row(
+                    nickName,
+                    name(node),
+                    Optional.of("10.0.0." + node),
+                    state,
+                    isUp ? Optional.empty() : Optional.of(Instant.now().minusSeconds(600)),
+                    isUp ? NodeTable.Path.FASTDP : NodeTable.Path.NONE,
+                    isUp ? Optional.of(true) : Optional.empty(),
+                    isUp ? Optional.of("0.8.0") : Optional.empty(),
+                    isUp ? Optional.of(37) : Optional.empty(),
+                    List.of(problem));
+        }
     }
 
     /**

@@ -208,6 +208,28 @@ class WebPageTest {
     }
 
     @Test
+    void firstScreenNamesAFaultOfAnotherNodeAndADeadNodeAmong200() throws IOException {
+        browser.emulateScreen(1280, 800, false);
+        try (ClusterOnPage.Served large = ClusterOnPage.of(200).withMembers().serve()) {
+            browser.open(large.address());
+            browser.await("document.querySelectorAll('#findings .todo').length === 4");
+            browser.await("document.getElementById('nodes').innerText.includes('dead')");
+
+            assertThat(browser.evaluate("""
+                                    [...document.querySelectorAll('#findings > *')]
+                                        .filter(each => each.getBoundingClientRect().bottom <= innerHeight)
+                                        .map(each => each.innerText).join()""").asText())
+                    .contains("worker-150: cannot save addresses", "10.0.0.88:6783 refuses connections");
+            assertThat(browser.evaluate("document.querySelector('#nodes table').innerText")
+                            .asText())
+                    .containsPattern("(?s)<i>dead.*?Absent.*?down or cut off")
+                    .containsPattern("(?s)worker-150.*?no space left on device\\s+0.8.0\\s+37")
+                    .doesNotContain("worker-151");
+            assertThat(complaints()).isEmpty();
+        }
+    }
+
+    @Test
     void natTraversalNamesTunnelsAndWhyANodeHasNone() throws IOException {
         browser.emulateScreen(1280, 1100, false);
         try (ClusterOnPage.Served nat = ClusterOnPage.of(70).withNatTraversal().serve()) {

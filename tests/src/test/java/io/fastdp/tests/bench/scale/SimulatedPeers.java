@@ -427,6 +427,12 @@ final class SimulatedPeers implements AutoCloseable {
 
         @Override
         public void onMessage(PeerConnection from, ProtocolMessage message) {
+            if (message instanceof ProtocolMessage.GossipUnicast request
+                    && request.channel().equals(SimulatedSummary.CHANNEL)) {
+                SimulatedSummary.respond(request.payload().toArray(), pods)
+                        .ifPresent(response -> from.send(new ProtocolMessage.GossipUnicast(
+                                request.channel(), name, request.source(), Octets.of(response))));
+            }
             if (!(message instanceof ProtocolMessage.OverlayControl control)) {
                 return;
             }

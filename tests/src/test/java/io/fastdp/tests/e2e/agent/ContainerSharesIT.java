@@ -218,7 +218,7 @@ class ContainerSharesIT {
         int[] sent = {0};
         untilClosed(() -> {
             for (int i = 0; i < 500; i++) {
-                byte[] header = HexFormat.of().parseHex("0278%08x".formatted(sent[0]++) + source + "0800");
+                byte[] header = HexFormat.of().parseHex("0278%08x".formatted(sent[0]++) + source + "88b5");
                 socket.send(ByteBuffer.allocate(64).put(header).array(), card);
             }
             Await.pause(Duration.ofMillis(10));
@@ -283,6 +283,7 @@ class ContainerSharesIT {
                 + cluster.node(1)
                         .run("sysctl", "net.netfilter.nf_conntrack_count")
                         .output()
+                + "misses: " + cluster.agent(1).metric("fastdp_misses_total")
                 + cluster.logs();
     }
 
