@@ -257,6 +257,9 @@ final class MemberTable {
             }
         }
         seen.forEach((name, addresses) -> {
+            if (!addresses.equals(before.get(name))) {
+                member(name).addresses.removeAll(addresses); // A member that returns to an address makes it the newest.
+            }
             add(name, addresses);
             if (readmitted.removeAll(addresses) && member(name).hasLeft()) {
                 advance(name, member(name));

@@ -30,6 +30,8 @@ public final class UdpSocket extends PacketSocket {
     private static final int IPV6_ADD_MEMBERSHIP = 20;
     private static final int IPV6_MTU_DISCOVER = 23;
     private static final int IPV6_V6ONLY = 26;
+    private static final int IPV6_ADDR_PREFERENCES = 72;
+    private static final int IPV6_PREFER_SRC_PUBLIC = 2;
     private static final int IP_PMTUDISC_DONT = 0;
     private static final int IP_PMTUDISC_DO = 2;
     private static final int SO_NO_CHECK = 11;
@@ -115,6 +117,8 @@ public final class UdpSocket extends PacketSocket {
             socket.set("switch path MTU discovery off", SOL_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DONT);
             if (ipv6) {
                 socket.set("switch path MTU discovery off", SOL_IPV6, IPV6_MTU_DISCOVER, IP_PMTUDISC_DONT);
+                // Peers answer to the source address, and a temporary one (RFC 8981) disappears.
+                socket.set("prefer lasting source addresses", SOL_IPV6, IPV6_ADDR_PREFERENCES, IPV6_PREFER_SRC_PUBLIC);
             }
             // UDP GRO needs Linux 5.0; without it datagrams arrive one by one.
             LibC.setsockopt(
