@@ -79,8 +79,8 @@ final class ApiRouter {
         String path = request.path();
         if (surface.offersControl()
                 && PeerRemovalHandler.handles(path)
-                && agent.addresses().isPresent()) {
-            return new PeerRemovalHandler(agent, agent.addresses().get()).answer(request);
+                && (agent.addresses().isPresent() || agent.status().ready())) {
+            return new PeerRemovalHandler(agent, agent.addresses()).answer(request);
         }
         if (surface.offersControl() && IpamHandler.handles(path)) {
             return agent.addresses()

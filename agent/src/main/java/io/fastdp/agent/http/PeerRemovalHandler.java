@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * Handles {@code DELETE /peer/NAME}, which reclaims a lost node's addresses and removes it from the list of members. It never
  * chooses between two peers with one nickname. Does not block.
  */
-record PeerRemovalHandler(AgentControl agent, AddressControl addresses) {
+record PeerRemovalHandler(AgentControl agent, Optional<AddressControl> allocator) {
     private static final String PREFIX = "/peer/";
     private static final int CONFLICT = 409;
 
@@ -57,9 +57,16 @@ record PeerRemovalHandler(AgentControl agent, AddressControl addresses) {
         String peer = found.isEmpty() ? given : found.get(0).name().toString();
         String description =
                 request.isTrue("describe") ? other.map(roster::describe).orElse("") : "";
+        Runnable removal =
+                () -> other.ifPresent(member -> agent.members().ifPresent(members -> members.remove(member.name())));
+        if (allocator.isEmpty()) {
+            removal.run();
+            return completedFuture(other.isEmpty() ? ApiResponse.notFound() : done(description));
+        }
+        AddressControl addresses = allocator.get();
         Function<AllocatorReply, ApiResponse> respond = reply -> {
             if (reply instanceof AllocatorReply.Done || reply instanceof AllocatorReply.TakenOver) {
-                other.ifPresent(member -> agent.members().ifPresent(members -> members.remove(member.name())));
+                removal.run();
             }
             return response(reply, given, description);
         };
@@ -81,8 +88,12 @@ record PeerRemovalHandler(AgentControl agent, AddressControl addresses) {
                     + (description.isEmpty() ? "" : "\n" + description));
         }
         if (reply instanceof AllocatorReply.Done) {
-            return description.isEmpty() ? ApiResponse.noContent() : ApiResponse.ok(description);
+            return done(description);
         }
         return IpamHandler.failed(reply, "");
+    }
+
+    private static ApiResponse done(String description) {
+        return description.isEmpty() ? ApiResponse.noContent() : ApiResponse.ok(description);
     }
 }

@@ -43,7 +43,7 @@ class DirectRoutingMetricsTest {
         assertThat(FeatureSnapshot.all(withoutPaths))
                 .singleElement()
                 .extracting(FeatureSnapshot::plottedOctets)
-                .isEqualTo(Map.of("received", 9000L, "sent", 15_000L));
+                .isEqualTo(Map.of("directReceived", 9000L, "directSent", 15_000L));
     }
 
     @Test

@@ -130,6 +130,29 @@ class MembersIT {
         }
     }
 
+    @Test
+    void hostThatMissedAChangeOfThePasswordIsReportedAndCanBeRemoved() {
+        try (Lab lab = Lab.open()) {
+            Node member = lab.node(1);
+            Node other = lab.node(2);
+            // These hosts allocate no addresses.
+            String range = "--ipalloc-range=";
+            String election = "--ipalloc-init=";
+            String former = "--password=" + Configuration.PASSWORD;
+            Agent changing = member.launch(List.of(), range, election, former);
+            other.launch(List.of(member), range, election, former);
+            changing.awaitEstablished(Environment.encryptedOverlay(), 1);
+            changing.stop();
+
+            member.launch(List.of(), range, election, former + "-changed");
+
+            awaitNodes(member, "(?s)node02 .* absent .*it has another password");
+            assertThat(member.fastdp("rmpeer", "--gone", "node02").orFail().output())
+                    .contains(other.peerName());
+            awaitNodes(member, "PROBLEM\nnode01 [^\n]*\n(?!node02)");
+        }
+    }
+
     private static String awaitNodes(Node node, String expected) {
         Pattern pattern = Pattern.compile(expected);
         CommandResult[] last = {node.fastdp("nodes")};

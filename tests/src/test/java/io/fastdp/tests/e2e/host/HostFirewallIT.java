@@ -48,12 +48,12 @@ class HostFirewallIT {
             aServiceAnswersAsItself(node, pod);
             podReachesTheOutsideMasqueraded(outside, pod, agent);
             theOutsideReachesThePodAsItself(node, outside, pod);
-            // The guard of the members' ports adds the exposed address some seconds later.
+            // Without nftables, the guard of the members' ports adds the exposed address here some seconds later.
             Await.until(
                     "complete rules",
                     LIMIT,
                     () -> rules(node),
-                    () -> rules(node).contains("-d " + gateway + "/32"));
+                    () -> !rules(node).contains("FASTDP-PORTS") || rules(node).contains("-d " + gateway + "/32"));
             aFlushIsRepaired(node, agent, pod, outside);
             aHeldLockDelaysOnlyRules(node, agent, pod, outside);
             Agent next = aRestartExposesTheSame(node, agent);
