@@ -48,6 +48,7 @@ final class AgentStartup {
 
         AgentCore core = startCore(agent, api);
         RunningAgent running = new InterfaceStage(agent, core).run(api);
+        agent.parts.add(core.scheduler()::stopRepeating);
         published.set(running);
 
         api.startSampling();

@@ -1,5 +1,6 @@
 package io.fastdp.controller.kernel;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
@@ -8,6 +9,7 @@ import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.netlink.NetlinkException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,6 +31,7 @@ public final class KernelScheduler {
             Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-kernel"));
 
     private long queued;
+    private volatile boolean repeats = true;
 
     /** Work that may fail in the kernel. */
     @FunctionalInterface
@@ -76,6 +79,9 @@ public final class KernelScheduler {
 
     private void repeat(long delay, long interval, Runnable work) {
         Runnable once = () -> {
+            if (!repeats) {
+                return;
+            }
             work.run();
             long untilMultiple = interval - Math.floorMod(System.nanoTime(), interval);
             repeat(untilMultiple < interval / 2 ? untilMultiple + interval : untilMultiple, interval, work);
@@ -84,6 +90,16 @@ public final class KernelScheduler {
             var unused = thread.schedule(once, delay, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("Periodic work ends, because the scheduler is closed");
+        }
+    }
+
+    /** Ends all periodic work, and waits for the run in progress. It would otherwise reopen what its owner has closed. */
+    public void stopRepeating() {
+        repeats = false;
+        CountDownLatch idle = new CountDownLatch(1);
+        run("the end of periodic work", idle::countDown);
+        if (!thread.isShutdown() && !Uninterruptibles.awaitUninterruptibly(idle, STOP_TIMEOUT)) {
+            LOG.debug("The agent stops although the kernel is still being programmed");
         }
     }
 
