@@ -31,7 +31,7 @@ import java.util.Set;
 
 /**
  * The network's members, absent ones included, and the addresses of Kubernetes' Nodes. A removed member keeps its entry for a
- * year, so that no gossip brings it back (ADR 85). Each method that changes the table returns whether the saved form has
+ * year, so that no gossip brings it back (ADR 86). Each method that changes the table returns whether the saved form has
  * changed. Not thread-safe.
  */
 final class MemberTable {

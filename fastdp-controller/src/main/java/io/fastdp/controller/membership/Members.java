@@ -40,7 +40,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Knows the network's members, so that the mesh finds them again (ADR 85), and admits no other host to a mesh without a
+ * Knows the network's members, so that the mesh finds them again (ADR 86), and admits no other host to a mesh without a
  * password (ADR 77). Thread-safe; no method blocks.
  */
 public final class Members implements Admission, Closeable {

@@ -29,8 +29,8 @@ class DockerIsolationIT {
     @BeforeEach
     void start() throws IOException {
         List<Node> nodes = List.of(lab.node(1), lab.node(2));
-        one = new DockerNode(nodes.get(0), nodes);
-        two = new DockerNode(nodes.get(1), nodes);
+        one = DockerNode.withDefaultIsolation(nodes.get(0), nodes);
+        two = DockerNode.withDefaultIsolation(nodes.get(1), nodes);
         for (DockerNode host : List.of(one, two)) {
             host.agent().awaitEstablished("fastdp", 1);
             host.docker(DockerNode.CREATE_NETWORK + "--subnet 10.32.1.0/24 front");

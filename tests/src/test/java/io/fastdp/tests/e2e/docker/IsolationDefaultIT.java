@@ -26,11 +26,11 @@ class IsolationDefaultIT {
         try (Lab lab = Lab.open()) {
             List<Node> nodes = List.of(lab.node(1), lab.node(2));
             DockerNode founder = isolates
-                    ? new DockerNode(nodes.get(0), nodes)
+                    ? DockerNode.withDefaultIsolation(nodes.get(0), nodes)
                     : new DockerNode(nodes.get(0), nodes, "--isolate-subnets=false");
             founder.agent().awaitReady();
 
-            DockerNode joiner = new DockerNode(nodes.get(1), nodes);
+            DockerNode joiner = DockerNode.withDefaultIsolation(nodes.get(1), nodes);
 
             joiner.agent().awaitEstablished("fastdp", 1);
             assertIsolation(founder, isolates);

@@ -144,6 +144,7 @@ final class HostSteps {
         loseState(host);
         host.powerOff();
         host.restoreSnapshot();
+        cluster.containers().onDiskRestored(host);
         run.recovery().heal();
     }
 

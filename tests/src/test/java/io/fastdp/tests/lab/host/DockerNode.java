@@ -2,6 +2,7 @@ package io.fastdp.tests.lab.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.ObjectArrays;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
@@ -11,6 +12,7 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,9 +61,24 @@ public final class DockerNode {
 
     /** The same with another release. */
     public DockerNode(Path installation, Node node, List<Node> peers, String... flags) throws IOException {
-        this(installation, node, peers, List.of(flags));
+        this(installation, node, peers, withoutIsolationOutsideMain(flags));
         startAgent();
         importImage();
+    }
+
+    /** Only the main configuration isolates subnets, so that the others cover the networks without isolation. */
+    private static List<String> withoutIsolationOutsideMain(String... flags) {
+        return Environment.configuration() == Configuration.MAIN
+                ? List.of(flags)
+                : Lists.asList("--isolate-subnets=false", flags);
+    }
+
+    /** A host whose agent decides by itself whether it isolates subnets. */
+    public static DockerNode withDefaultIsolation(Node node, List<Node> peers) throws IOException {
+        DockerNode host = new DockerNode(Environment.installation(), node, peers, List.of());
+        host.startAgent();
+        host.importImage();
+        return host;
     }
 
     /** A host for Docker's own network drivers. */

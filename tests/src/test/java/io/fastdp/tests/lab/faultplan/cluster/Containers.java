@@ -14,6 +14,7 @@ public final class Containers {
     private final Map<String, Container> running = new TreeMap<>();
     private final List<Container> unreleased = new ArrayList<>();
     private final List<Container> stillNamed = new ArrayList<>();
+    private final List<Container> ended = new ArrayList<>();
     private int created;
 
     Containers(FaultCluster cluster) {
@@ -86,6 +87,12 @@ public final class Containers {
             unreleased.add(container);
         }
         container.destroy();
+        ended.add(container);
+    }
+
+    /** Names that were added by hand are saved, so a restored disk has some that were removed since. */
+    public void onDiskRestored(Host host) {
+        ended.stream().filter(each -> each.host() == host).forEach(stillNamed::add);
     }
 
     /** Makes the calls that agents have missed, and returns whether all cleanups are done. All agents must run. */
