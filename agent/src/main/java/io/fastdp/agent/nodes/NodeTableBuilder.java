@@ -83,7 +83,7 @@ final class NodeTableBuilder {
         return all;
     }
 
-    /** Blames those who differ from the largest group. If several groups are as large, nobody knows who is right. */
+    /** Reports the members that differ from the majority, or all of them if there is a tie. */
     private void compare(String subject, Map<KnownMember, String> values) {
         Map<String, List<KnownMember>> groups = new TreeMap<>();
         values.forEach((member, value) ->

@@ -2,6 +2,7 @@ package io.fastdp.tests.e2e.weave;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.PasswordSource;
@@ -9,10 +10,12 @@ import io.fastdp.tests.lab.CommandTable;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Passes every flag and environment variable of Weave Net's router to fastdp. */
 class WeaveRouterFlagsTest {
     private static final String NAME = "--name=00:00:00:00:00:01";
+
+    @TempDir
+    static Path state;
 
     static List<CommandTable> flags() {
         return CommandTable.read("weave/flags");
@@ -104,13 +110,14 @@ class WeaveRouterFlagsTest {
                 List.of());
     }
 
+    /** With {@code --plugin}, the default of {@code --isolate-subnets} would ask this machine's kernel, and be saved. */
     private static LaunchConfig launched(Map<String, String> environment, String... flags) {
         List<LaunchConfig> launched = new ArrayList<>();
         int status = new LaunchCommand(environment, System.out, System.err, config -> {
                     launched.add(config);
                     return 0;
                 })
-                .run(List.of(flags));
+                .run(Lists.asList("--isolate-subnets=false", "--db-prefix=" + state.resolve("weave"), flags));
         assertThat(status).isZero();
         return launched.get(0);
     }
