@@ -29,6 +29,7 @@ class NodeListBench {
 
             lab.unplug(nodes.get(2));
             agents.get(2).kill();
+            lab.remove(nodes.get(2));
             measure(asking, 2, 1, "3 nodes, just after one has lost power", Optional.empty());
             Await.until(
                     "absent node",
