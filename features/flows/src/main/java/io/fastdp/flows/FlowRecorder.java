@@ -10,7 +10,6 @@ import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.state.BootId;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.flows.count.ConnectionCounters;
@@ -18,24 +17,27 @@ import io.fastdp.flows.count.Interval;
 import io.fastdp.flows.count.Observation;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowEnd.Kind;
+import io.fastdp.flows.history.FlowEvaluator;
 import io.fastdp.flows.history.FlowHistory;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.Gap;
 import io.fastdp.flows.history.NodeHistory;
 import io.fastdp.flows.history.RecordedFlow;
+import io.fastdp.flows.history.Refusal;
 import io.fastdp.flows.history.Tally;
 import io.fastdp.flows.naming.Attribution;
 import io.fastdp.flows.naming.Attribution.Named;
 import io.fastdp.flows.naming.Lease;
 import io.fastdp.flows.naming.LeaseNamer;
 import io.fastdp.flows.naming.LocalLeases;
+import io.fastdp.flows.naming.PolicyLookup;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.conntrack.ConntrackReader;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.explain.Port;
-import io.fastdp.policy.model.NamespacedName;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,7 +45,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +55,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -105,7 +107,7 @@ public final class FlowRecorder implements AutoCloseable {
     private final Attribution attribution;
     private final DeferredWriter store;
     private final SupervisedLoop loop;
-    private volatile Optional<PolicyControl> policies = Optional.empty();
+    private volatile PolicyLookup policies = new PolicyLookup(Optional.empty(), new FlowEvaluator(List.of()));
     private volatile Optional<String> failure = Optional.empty();
     private volatile Predicate<InetAddress> isService = address -> false;
     private volatile int rows;
@@ -116,12 +118,14 @@ public final class FlowRecorder implements AutoCloseable {
      * The parts of the agent that the recorder uses.
      *
      * @param networks the containers' address ranges
+     * @param bridgeAddress returns the bridge's address in an IP version, if it has one
      */
     public record Node(
             NetlinkKernel kernel,
             String bridge,
             List<IpPrefix> networks,
             Attribution.Addresses addresses,
+            Function<IpVersion, Optional<InetAddress>> bridgeAddress,
             AttachedContainers attached,
             PeerRpc rpc,
             OpenProblems problems) {}
@@ -227,7 +231,7 @@ public final class FlowRecorder implements AutoCloseable {
      */
     public void start(
             LeaseNamer.Directory directory, Optional<PolicyControl> enforced, Predicate<InetAddress> services) {
-        policies = enforced;
+        policies = new PolicyLookup(enforced, new FlowEvaluator(node.networks()));
         isService = services;
         namer.start(directory);
         loop.start(this::run, error -> failure = Optional.of(error));
@@ -262,8 +266,13 @@ public final class FlowRecorder implements AutoCloseable {
 
     private synchronized void read() throws IOException {
         ConnectionCounters.Coverage coverage = counters.poll(seen -> {
-            // With IPVS, a masqueraded UDP reply looks like a new connection from the Service.
-            if (!isService.test(seen.connection().source())) {
+            if (seen.lacksSource()) {
+                node.bridgeAddress()
+                        .apply(IpVersion.of(seen.connection().source()))
+                        .map(seen::fromHost)
+                        .ifPresent(attribution::add);
+            } else if (!isService.test(seen.connection().source())) {
+                // With IPVS, a masqueraded UDP reply looks like a new connection from the Service.
                 attribution.add(seen);
             }
         });
@@ -317,45 +326,30 @@ public final class FlowRecorder implements AutoCloseable {
         rows = history.size();
     }
 
-    private void add(List<Named> all) {
-        Map<AttemptedConnection, String> names = domainNames(all);
-        for (Named each : all) {
-            Observation seen = each.observation();
-            AttemptedConnection connection = seen.connection();
-            String name = names.get(connection);
-            FlowEnd destination =
-                    name == null ? each.destination() : FlowEnd.at(Kind.OUTSIDE, name, connection.destination());
-            history.add(new FlowRow(
-                    new RecordedFlow(each.source(), destination, new Port(connection.protocol(), connection.port())),
-                    seen.isBlocked(),
-                    each.seenBy(),
-                    Tally.of(
-                            seen.count(),
-                            Interval.toInstant(seen.all().start()),
-                            Interval.toInstant(seen.last().end()))));
-        }
+    private void add(List<Named> attributed) {
+        List<Named> all = attributed.stream().filter(Named::isRecorded).toList();
+        Map<AttemptedConnection, String> names =
+                awaitBriefly(policies.domainNames(all, namer.pods())).orElse(Map.of());
+        List<FlowRow> added = all.stream().map(each -> row(each, names)).toList();
+        Map<FlowRow, Refusal> refusals = awaitBriefly(policies.refusals(added)).orElse(Map.of());
+        added.forEach(row -> history.add(new FlowRow(
+                row.flow(), row.isBlocked(), row.seenBy(), row.tally(), Optional.ofNullable(refusals.get(row)))));
     }
 
-    /**
-     * Returns the domain names of the destinations outside the network. Only policies learn such names. In a cluster
-     * without policies they are not queried, because a query makes the agent watch all pods.
-     */
-    private Map<AttemptedConnection, String> domainNames(List<Named> all) {
-        List<AttemptedConnection> outgoing = all.stream()
-                .filter(each -> each.destination().kind() == Kind.OUTSIDE)
-                .map(each -> each.observation().connection())
-                .toList();
-        Map<InetAddress, PodRef> pods = namer.pods();
-        return policies.filter(it -> !outgoing.isEmpty() && it.status().policies() > 0)
-                .flatMap(it -> awaitBriefly(it.query(evaluator -> {
-                    Map<AttemptedConnection, String> names = new HashMap<>();
-                    outgoing.forEach(each -> Optional.ofNullable(pods.get(each.source()))
-                            .flatMap(pod -> evaluator.domainNameOf(
-                                    new NamespacedName(pod.namespace(), pod.name()), each.destination()))
-                            .ifPresent(name -> names.put(each, name)));
-                    return names;
-                })))
-                .orElse(Map.of());
+    private static FlowRow row(Named named, Map<AttemptedConnection, String> domainNames) {
+        Observation seen = named.observation();
+        AttemptedConnection connection = seen.connection();
+        String name = domainNames.get(connection);
+        FlowEnd destination =
+                name == null ? named.destination() : FlowEnd.at(Kind.OUTSIDE, name, connection.destination());
+        return new FlowRow(
+                new RecordedFlow(named.source(), destination, new Port(connection.protocol(), connection.port())),
+                seen.isBlocked(),
+                named.seenBy(),
+                Tally.of(
+                        seen.count(),
+                        Interval.toInstant(seen.all().start()),
+                        Interval.toInstant(seen.last().end())));
     }
 
     private static <T> Optional<T> awaitBriefly(CompletionStage<T> result) {
@@ -396,11 +390,17 @@ public final class FlowRecorder implements AutoCloseable {
         failure.ifPresent(any -> gaps.put(Gap.FAILING.code(), Tally.of(0, lastRead.orElse(now), now)));
         return new NodeHistory(
                 new NodeHistory.Header(history.from(), lastRead.orElse(now), node.networks(), gaps),
-                leases.all().stream()
-                        .flatMap(each -> each.holder().stream())
-                        .filter(FlowEnd::isWorkload)
-                        .toList(),
+                workloads(lease -> true),
+                Set.copyOf(workloads(Lease::isOpen)),
                 history.rows());
+    }
+
+    private List<FlowEnd> workloads(Predicate<Lease> wanted) {
+        return leases.all().stream()
+                .filter(wanted)
+                .flatMap(each -> each.holder().stream())
+                .filter(FlowEnd::isWorkload)
+                .toList();
     }
 
     public FlowHistoryReport status() {

@@ -8,6 +8,7 @@ import io.fastdp.diagnostics.rpc.RpcChunks;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.rpc.RpcResult;
+import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.NodeHistory;
 import io.fastdp.flows.naming.LocalLeases;
@@ -16,6 +17,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,8 +46,11 @@ public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> 
     /**
      * With an empty id, asks the node to copy the rows that involve any of the namespaces, or all rows if there are no
      * namespaces. With the id of such a copy, asks for its chunk at an offset.
+     *
+     * @param maxAge limits the copy to the rows that had a connection within this many seconds
      */
-    public record Request(List<String> namespaces, String id, int offset) implements JsonRecord {}
+    public record Request(List<String> namespaces, String id, int offset, Optional<Long> maxAge)
+            implements JsonRecord {}
 
     /**
      * A chunk of a copy in Base64, with the copy's id and total size. The response to the first request has no data,
@@ -61,7 +66,7 @@ public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> 
     @Override
     public Part handle(PeerName requester, Request request) throws IOException {
         if (request.id().isEmpty()) {
-            return prepare(Set.copyOf(request.namespaces()));
+            return prepare(Set.copyOf(request.namespaces()), request.maxAge());
         }
         byte[] copy = copies.getIfPresent(request.id());
         if (copy == null || request.offset() >= copy.length) {
@@ -74,12 +79,19 @@ public final class FlowRpc implements RpcHandler<FlowRpc.Request, FlowRpc.Part> 
         return new Part(request.id(), copy.length, hasPassword, RpcChunks.encode(rest));
     }
 
-    private Part prepare(Set<String> namespaces) {
+    /** Multicast is always included, because its receivers are not known. */
+    private Part prepare(Set<String> namespaces, Optional<Long> maxAge) {
+        long oldest =
+                maxAge.map(seconds -> Instant.now().getEpochSecond() - seconds).orElse(0L);
         NodeHistory all = history.get();
         List<FlowRow> rows = all.rows().stream()
-                .filter(row -> namespaces.isEmpty() || row.flow().hasEnd(end -> namespaces.contains(end.namespace())))
+                .filter(row -> row.tally().last() >= oldest)
+                .filter(row -> namespaces.isEmpty()
+                        || row.flow()
+                                .hasEnd(end ->
+                                        end.kind() == FlowEnd.Kind.GROUP || namespaces.contains(end.namespace())))
                 .toList();
-        byte[] copy = new NodeHistory(all.header(), all.workloads(), rows).encode();
+        byte[] copy = new NodeHistory(all.header(), all.workloads(), all.running(), rows).encode();
         String id = UUID.randomUUID().toString();
         copies.put(id, copy);
         return new Part(id, copy.length, hasPassword, "");

@@ -73,6 +73,12 @@ final class ClusterNodes {
                 : listedBy.get(address).stream().min(String::compareTo);
     }
 
+    /** The addresses that the API server lists for a node; none if there is no such node. */
+    List<InetAddress> addressesOf(String name) {
+        Node node = nodes.get(name);
+        return node == null ? List.of() : node.addresses();
+    }
+
     /** The other node whose bridge has an address. */
     Optional<String> bridgeAt(InetAddress address) {
         return Optional.ofNullable(bridges.get(address));

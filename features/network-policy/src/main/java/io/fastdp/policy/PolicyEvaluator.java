@@ -57,6 +57,7 @@ public final class PolicyEvaluator {
      *
      * @param node the name of this node
      * @param sources other nodes by all their addresses
+     * @param forwarders the nodes that are assumed to forward connections instead of opening them, by their bridge addresses
      * @param network the pod network
      * @param isComplete whether all objects have been listed
      */
@@ -64,6 +65,7 @@ public final class PolicyEvaluator {
             String node,
             ClusterNodes nodes,
             Map<InetAddress, NodeSourceAddress> sources,
+            Map<InetAddress, NodeSourceAddress> forwarders,
             List<Range> network,
             MulticastMode multicast,
             DnsAnswerCache learnt,
@@ -103,15 +105,37 @@ public final class PolicyEvaluator {
 
     /**
      * An evaluator for connections that other nodes forward and masquerade to their bridge address. An {@code ipBlock}
-     * must then contain that address; the node's other addresses do not count.
+     * must then contain that address, unless it {@linkplain IpBlock#includesForwarded includes such connections}.
      */
     public PolicyEvaluator ofForwarded() {
+        return withSources(Map.of(), scope.sources());
+    }
+
+    /**
+     * An evaluator for a recorded connection from a node's bridge, whose address may have changed since. If that node is
+     * gone, this one stands in for it.
+     */
+    public PolicyEvaluator fromNode(String node, InetAddress bridge) {
+        List<InetAddress> listed = scope.nodes().addressesOf(node);
+        List<InetAddress> present = (listed.isEmpty() ? scope.nodes().addressesOf(scope.node()) : listed)
+                .stream().filter(bridge.getClass()::isInstance).limit(1).toList();
+        NodeSourceAddress source = scope.sources().values().stream()
+                .filter(each -> each.node().equals(node) && bridge.getClass().isInstance(each.bridgeAddress()))
+                .findFirst()
+                .map(it -> new NodeSourceAddress(node, bridge, it.listed()))
+                .orElse(new NodeSourceAddress(node, bridge, present));
+        return withSources(Map.of(bridge, source), Map.of());
+    }
+
+    private PolicyEvaluator withSources(
+            Map<InetAddress, NodeSourceAddress> sources, Map<InetAddress, NodeSourceAddress> forwarders) {
         return new PolicyEvaluator(
                 cluster,
                 new Scope(
                         scope.node(),
                         scope.nodes(),
-                        Map.of(),
+                        sources,
+                        forwarders,
                         scope.network(),
                         scope.multicast(),
                         scope.learnt(),
@@ -409,9 +433,15 @@ public final class PolicyEvaluator {
 
     private boolean matches(PolicyPeer peer, PolicyType type, InetAddress address) {
         if (peer instanceof IpBlock block) {
-            NodeSourceAddress node =
-                    type == PolicyType.INGRESS ? scope.sources().get(address) : null;
-            return node == null ? block.contains(address) : node.isIn(block);
+            if (type == PolicyType.EGRESS) {
+                return block.contains(address);
+            }
+            NodeSourceAddress node = scope.sources().get(address);
+            NodeSourceAddress forwarder =
+                    block.includesForwarded() ? scope.forwarders().get(address) : null;
+            return node != null
+                    ? node.isIn(block)
+                    : block.contains(address) || (forwarder != null && forwarder.isIn(block));
         }
         if (peer instanceof NodeSelector selector) {
             return scope.nodes().matches(selector, address);

@@ -16,6 +16,7 @@ import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PodAndNamespaceReader;
 import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyError;
+import io.fastdp.policy.model.PolicyReader;
 import io.fastdp.policy.names.DnsAnswer;
 import io.fastdp.policy.names.DnsAnswerCache;
 import io.fastdp.policy.table.Chain;
@@ -70,7 +71,8 @@ public final class PolicyState {
                 case NAMESPACE -> PodAndNamespaceReader.NAMESPACE_FIELDS;
                 case POD -> PodAndNamespaceReader.POD_FIELDS;
                 // An unknown field could make a rule narrower.
-                case NETWORK_POLICY, CLUSTER_POLICY -> List.of("spec");
+                case NETWORK_POLICY -> PolicyReader.FIELDS;
+                case CLUSTER_POLICY -> List.of("spec");
             };
         }
     }
@@ -459,7 +461,7 @@ public final class PolicyState {
         return new PolicyEvaluator(
                 cluster,
                 new PolicyEvaluator.Scope(
-                        node, nodes, sourcesNow, network, settings.multicast(), learnt, isComplete()));
+                        node, nodes, sourcesNow, Map.of(), network, settings.multicast(), learnt, isComplete()));
     }
 
     /** The errors in the cluster's policies. */

@@ -162,7 +162,8 @@ final class RuleCompiler {
             } else if (peer instanceof IpBlock block
                     && IpVersion.of(block.network().address()) == family) {
                 blocks.addAll(addresses(block, family));
-                listed.addAll(nodes(family, node -> !block.contains(node.bridgeAddress()) && node.isIn(block)));
+                (block.includesForwarded() ? blocks : listed)
+                        .addAll(nodes(family, node -> !block.contains(node.bridgeAddress()) && node.isIn(block)));
                 excepted.addAll(nodes(family, node -> block.contains(node.bridgeAddress()) && !node.isIn(block)));
             }
         }

@@ -199,6 +199,32 @@ class RegressionTest {
         assertThat(evaluator().explain(asked).allowed()).isTrue();
     }
 
+    @Test
+    void annotatedBlockAlsoAllowsWhatItsNodesForward() {
+        InetAddress bridge = Nodes.address("10.32.0.1");
+        AttemptedConnection flow = new AttemptedConnection(bridge, scene.address("x/b", false), TCP, 80);
+        scene.nodes.states().forEach(state -> {
+            state.sources(List.of(new NodeSourceAddress("n1", bridge, List.of(Nodes.address("192.0.2.1")))));
+            state.network(List.of(FilterChains.range("10.32.0.0/12")));
+        });
+
+        for (String block : List.of("192.0.2.0/30", "192.0.2.4/30")) {
+            scene.world.putPolicy(Trees.tree("""
+                    {'metadata': {'namespace': 'x', 'name': 'p', 'annotations': {'fastdp.io/allow-forwarded': 'true'}},
+                     'spec': {'podSelector': {'matchLabels': {'pod': 'b'}}, 'ingress': [{'from': [{'ipBlock': {'cidr': '%s'}}]}]}}
+                    """.formatted(block)));
+            scene.nodes.sync();
+            boolean hasNode = block.endsWith(".0/30");
+
+            assertThat(refusal(flow, "node:n1").isEmpty()).isEqualTo(hasNode);
+            assertThat(refusal(flow, "x/a").isEmpty()).isEqualTo(hasNode);
+            assertThat(evaluator().ofForwarded().explain(flow).allowed()).isEqualTo(hasNode);
+            assertThat(refusal(
+                            new AttemptedConnection(scene.address("x/a", false), flow.destination(), TCP, 80), "x/a"))
+                    .isPresent();
+        }
+    }
+
     private void putBlock(String block) {
         put(
                 "p",

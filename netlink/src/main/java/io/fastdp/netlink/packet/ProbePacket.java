@@ -15,6 +15,7 @@ import io.fastdp.netlink.NetlinkException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -41,11 +42,27 @@ public record ProbePacket(
     private static final int TTL = 64;
     private static final byte[] TEXT = " fastdp trace\n".getBytes(US_ASCII);
 
+    /** The offset of the {@link #signature} in the header of TCP, UDP or ICMP. */
+    public static final int SIGNATURE_OFFSET = 12;
+
     /** Rejects a source and destination of different IP versions. */
     public ProbePacket {
         if (source.getAddress().length != destination.getAddress().length) {
             throw new IllegalArgumentException("only one of " + source + " and " + destination + " is an IPv4 address");
         }
+    }
+
+    /**
+     * Returns the octets by which a packet filter recognises all probes of a protocol. Those of TCP describe a SYN without
+     * options, which no common TCP implementation sends.
+     */
+    public static byte[] signature(int protocol) {
+        return protocol == TCP
+                ? ByteBuffer.allocate(Integer.BYTES)
+                        .putShort((short) SYN)
+                        .putShort((short) WINDOW)
+                        .array()
+                : Arrays.copyOf(TEXT, Long.BYTES);
     }
 
     /** Whether this is an IPv6 packet. */

@@ -2,6 +2,9 @@ package io.fastdp.flows.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import com.google.common.net.InetAddresses;
 import io.fastdp.base.file.IoReason;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
@@ -17,16 +20,22 @@ import io.fastdp.feature.cli.UsageException;
 import io.fastdp.feature.client.AgentClient;
 import io.fastdp.feature.client.PeerRpcClient;
 import io.fastdp.feature.client.ResponseTimeout;
+import io.fastdp.flows.ClusterFacts;
 import io.fastdp.flows.FlowHistoryReport;
+import io.fastdp.flows.report.Cluster;
 import io.fastdp.flows.report.NodeExport;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Gets the flow history for a command, from the nodes or from an export, as its options say. Blocks. */
 public record HistorySource(AgentClient agent, Arguments options, InputStream standardInput, Console console) {
@@ -38,14 +47,25 @@ public record HistorySource(AgentClient agent, Arguments options, InputStream st
             Use the lines of `fastdp flows --export` in this file instead of asking the nodes. With `-`, they are read
             from standard input, up to an empty line.""");
 
+    public static final CommandOption API_SERVERS = new CommandOption.Declared("--api-servers ADDRESSES", """
+            The addresses of the API server's instances, separated by commas. The kubectl plugin sets this.""");
+
+    private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(20);
+
     /** Returns the rows that involve any of the namespaces, or all rows. An export may have more. */
     public List<NodeExport> read(List<String> namespaces) throws IOException {
+        return read(namespaces, Optional.empty());
+    }
+
+    /** Like {@link #read(List)}, but the nodes leave out the rows that had no connection in this recent period. */
+    List<NodeExport> read(List<String> namespaces, Optional<Duration> maxAge) throws IOException {
         Optional<String> file = options.option(FILE);
         if (file.isEmpty()) {
             return NodeExport.fetch(
                     new PeerRpcClient(agent),
                     options.has(LOCAL) ? List.of(report().router().name().toString()) : RpcClient.ALL,
                     namespaces,
+                    maxAge,
                     line -> console.err().println("fastdp: " + line));
         }
         try {
@@ -78,10 +98,45 @@ public record HistorySource(AgentClient agent, Arguments options, InputStream st
         }
     }
 
+    Optional<Duration> period() throws UsageException {
+        return ResponseTimeout.parseDuration(SINCE, options.option(SINCE));
+    }
+
     public Instant since() throws UsageException {
-        return ResponseTimeout.parseDuration(SINCE, options.option(SINCE))
-                .map(Instant.now()::minus)
-                .orElse(Instant.EPOCH);
+        return period().map(Instant.now()::minus).orElse(Instant.EPOCH);
+    }
+
+    /** The entries of an option that takes a list. */
+    public List<String> list(CommandOption option) {
+        return Splitter.on(CharMatcher.anyOf(", ")).omitEmptyStrings().splitToList(options.value(option));
+    }
+
+    public Set<InetAddress> apiServers() throws UsageException {
+        Set<InetAddress> all = new HashSet<>();
+        for (String each : list(API_SERVERS)) {
+            if (!InetAddresses.isInetAddress(each)) {
+                throw new UsageException("fastdp: " + API_SERVERS + " has \"" + each + "\": give IP addresses");
+            }
+            all.add(InetAddresses.forString(each));
+        }
+        return all;
+    }
+
+    /** Has the local agent ask the API server. If that fails, this says so, and returns a cluster without nodes. */
+    public Cluster cluster(String namespace, Set<InetAddress> apiServers) {
+        try {
+            ClusterFacts facts = new PeerRpcClient(agent)
+                    .requestOne(
+                            ClusterFacts.KIND,
+                            new ClusterFacts.Request(namespace),
+                            report().router().name().toString(),
+                            CLUSTER_TIMEOUT)
+                    .answerOrThrow();
+            return new Cluster(Set.copyOf(facts.nodes()), apiServers, facts.allowsMulticast());
+        } catch (IOException | JsonFieldException e) {
+            console.err().println("fastdp: warning: the addresses of the Nodes are unknown: " + e.getMessage());
+            return new Cluster(Set.of(), apiServers, false);
+        }
     }
 
     private AgentReport report() throws IOException {

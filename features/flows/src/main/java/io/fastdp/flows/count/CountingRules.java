@@ -9,6 +9,7 @@ import com.google.common.base.Ascii;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.netlink.nft.FieldType;
@@ -20,6 +21,7 @@ import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
+import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.Protocol;
 import java.net.InetAddress;
@@ -37,15 +39,23 @@ import java.util.stream.Stream;
  *
  * <pre>
  * chain forward         a connection's first packet → goto tried; this chain precedes the filters
- * chain postrouting     the same rules as passed; it is a NAT chain, so it sees only first packets
+ * chain postrouting     from this host to the bridge → goto host; then the rules of passed. It is a NAT chain, so it sees
+ *                       only first packets.
  * chain input           a first packet → goto both; a second chain at this hook would slow every tunnel packet
  * chain both            jump tried; goto passed
- * chain tried           multicast, or TCP other than SYN → accept; goto tried-ZONE
+ * chain tried           a probe of fastdp trace, or TCP other than SYN → accept; multicast → goto to-group; goto tried-ZONE
  * chain tried-ZONE      a new key → jump admit-ZONE; count it in the set tried-ZONE; if that is full, count a miss
- * chain admit-ZONE      the source is within its quota and its rate → return; count a miss and accept
- * chain passed          like tried, with goto passed-ZONE
+ * chain admit-ZONE      UDP to an ephemeral port → jump reply-ZONE for each zone; the source is within its quota and its
+ *                       rate → return; count a miss and accept
+ * chain reply-ZONE      the destination has sent to the source port, and not to the destination port → accept
+ * chain passed          like tried, with goto passed-ZONE, and without multicast
  * chain passed-ZONE     a key that was not admitted → accept; count it in the set passed-ZONE
+ * chain to-group        neither IGMP nor ICMPv6 → jump tried-ZONE; goto passed-ZONE
+ * chain host            count it in both sets
  * </pre>
+ *
+ * <p>The keys of this host's own connections have the unspecified address as their source. They have the protocol {@link
+ * #POSSIBLE_PROBE} if the kubelet may have opened the connection.
  *
  * <p>Only negated lookups are used, because a successful lookup would increment the element's counter.
  *
@@ -58,13 +68,26 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
      */
     static final Duration TIMEOUT = Duration.ofMinutes(11);
 
+    /** Replaces TCP in the key of a connection that root has opened on this host, without passing a Service. */
+    static final int POSSIBLE_PROBE = 0;
+
     static final String MISSED = "missed";
     private static final String TRIED = "tried";
     private static final String PASSED = "passed";
     private static final String BOTH = "both";
+    private static final String GROUP = "to-group";
+    private static final String HOST = "host";
+    private static final String ADMIT = "admit";
+    private static final String RATES = "rates";
+    private static final String OVER_QUOTA = "over-quota";
+    private static final String REPLY = "reply";
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
+    private static final int IGMP = 2;
+    private static final int RTN_LOCAL = 2;
     private static final int NEW_KEYS_PER_SECOND = 10;
     private static final int SYN = 2;
     private static final int ACK = 16;
+    private static final PacketField NO_PORT = DESTINATION_PORT.and(FieldValue.be16(0));
 
     /**
      * A class of source addresses: inside or outside the containers' ranges, and IPv4 or IPv6. Each has its own sets,
@@ -85,7 +108,24 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
         }
 
         private static Zone of(IpPrefix network) {
-            return network.isIpv6() ? INNER6 : INNER4;
+            return inner(IpVersion.of(network.address()));
+        }
+
+        static Zone inner(IpVersion version) {
+            return version == IpVersion.IPV6 ? INNER6 : INNER4;
+        }
+
+        PacketField source() {
+            return PacketField.source(version);
+        }
+
+        PacketField destination() {
+            return PacketField.destination(version);
+        }
+
+        /** An address field that always reads as the unspecified address. */
+        PacketField zeroed(PacketField address) {
+            return address.and(FieldValue.of(new byte[version.addressLength()]));
         }
 
         int size() {
@@ -124,16 +164,26 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
      * hook, so a host with IPVS services gets a chain there too.
      */
     TableContent tracked(boolean hasIpvs) {
+        List<NftRule> postrouting = new ArrayList<>(selectZone(PASSED));
+        postrouting.add(
+                0,
+                NftRule.builder()
+                        .outgoingIs(bridge)
+                        .is(PacketField.SOURCE_TYPE, FieldValue.u32(RTN_LOCAL))
+                        .goTo(HOST));
         TableContent table = counting(List.of(Zone.values()), NftFamily.INET)
+                .chain(NftChain.of(GROUP), groupRules())
                 .chain(NftChain.of(TRIED), selectZone(TRIED))
                 .chain(NftChain.of(PASSED), selectZone(PASSED))
                 .chain(
                         HookPriority.FLOWS_TRIED.chain(NftHook.FORWARD),
                         List.of(firstPacketBeforeNat().goTo(TRIED)))
-                .natChain(HookPriority.FLOWS_PASSED.chain(NftHook.POSTROUTING), selectZone(PASSED))
+                .natChain(HookPriority.FLOWS_PASSED.chain(NftHook.POSTROUTING), postrouting)
                 .chain(
                         HookPriority.FLOWS_TO_NODE.chain(NftHook.INPUT),
                         List.of(firstPacket().incomingIs(bridge).goTo(BOTH)));
+        addHostChains(table);
+        addReplyChains(table);
         if (hasIpvs) {
             table.chain(
                     HookPriority.FLOWS_TRIED.chain(NftHook.OUTPUT),
@@ -144,11 +194,14 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
 
     /** The source address alone selects the zone, because the hooks output and postrouting may lack an incoming device. */
     private List<NftRule> selectZone(String stage) {
-        List<NftRule> rules = new ArrayList<>();
+        List<NftRule> rules = new ArrayList<>(List.of(skipProbe(IpProtocols.TCP)));
         // A TCP connection from a container is the commonest case, so it skips the exclusions and one chain.
         networks.forEach(each ->
                 rules.add(opensTcp(of(Zone.of(each), NftFamily.INET).sourceIn(each))
                         .goTo(Zone.of(each).withPort(stage))));
+        if (stage.equals(TRIED)) {
+            rules.add(toGroup().goTo(GROUP));
+        }
         rules.addAll(exclusions());
         networks.forEach(each -> rules.add(of(Zone.of(each), NftFamily.INET)
                 .sourceIn(each)
@@ -162,6 +215,81 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
             }
         }
         return rules;
+    }
+
+    /** The bridge makes a copy for each port, so a datagram for a group has no single outcome. It counts as passed. */
+    private List<NftRule> groupRules() {
+        List<NftRule> rules = new ArrayList<>();
+        for (int protocol : List.of(IGMP, IpProtocols.ICMPV6)) {
+            rules.add(NftRule.builder().is(PROTOCOL, u8(protocol)).accept());
+        }
+        for (IpPrefix each : networks) {
+            Zone zone = Zone.of(each);
+            rules.add(of(zone, NftFamily.INET).sourceIn(each).jump(zone.named(TRIED)));
+            rules.add(of(zone, NftFamily.INET).sourceIn(each).goTo(zone.named(PASSED)));
+        }
+        return rules;
+    }
+
+    /** No policy filters this host's connections to its own containers, so one rule counts them in both sets. */
+    private static void addHostChains(TableContent table) {
+        List<NftRule> host = new ArrayList<>(List.of(skipProbe(IpProtocols.TCP)));
+        host.addAll(exclusions());
+        for (Zone zone : List.of(Zone.INNER4, Zone.INNER6)) {
+            String name = zone.named(HOST);
+            host.add(of(zone, NftFamily.INET).goTo(name));
+            List<NftRule> rules = new ArrayList<>(List.of(tcp(NftRule.builder())
+                    .is(PacketField.SOCKET_USER, FieldValue.u32(0))
+                    .hasNoBit(PacketField.CONNECTION_STATUS, FieldValue.u32(TrackedConnection.DESTINATION_NAT))
+                    .goTo(name + "-root")));
+            rules.addAll(selectPorts(zone.withPort(HOST)));
+            rules.addAll(countOfHost(zone, PROTOCOL, NO_PORT));
+            table.chain(NftChain.of(name), rules)
+                    .chain(NftChain.of(zone.withPort(HOST)), countOfHost(zone, PROTOCOL, DESTINATION_PORT))
+                    .chain(
+                            NftChain.of(name + "-root"),
+                            countOfHost(zone, PROTOCOL.and(u8(POSSIBLE_PROBE)), DESTINATION_PORT))
+                    .chain(
+                            NftChain.of(zone.named(ADMIT + "-" + HOST)),
+                            admission(zone, NftFamily.INET, zone.zeroed(zone.source())));
+        }
+        table.chain(NftChain.of(HOST), host);
+    }
+
+    private static List<NftRule> countOfHost(Zone zone, PacketField protocol, PacketField port) {
+        PacketField[] key = {zone.zeroed(zone.source()), zone.destination(), protocol, port};
+        return List.of(
+                of(zone, NftFamily.INET).isNotIn(zone.tried().name(), key).jump(zone.named(ADMIT + "-" + HOST)),
+                of(zone, NftFamily.INET)
+                        .renewAndCount(zone.named(TRIED), key)
+                        .renewAndCount(zone.named(PASSED), key)
+                        .accept(),
+                NftRule.builder().count(MISSED).accept());
+    }
+
+    /**
+     * A UDP reply that comes after conntrack's timeout looks like a new connection. These chains recognise it by the key
+     * of its request. Peers that use the same port at both ends are not affected, because either may send first.
+     */
+    private static void addReplyChains(TableContent table) {
+        for (Zone zone : Zone.values()) {
+            table.chain(NftChain.of(zone.named(REPLY)), skipReply(zone, zone.destination()));
+            if (zone.isInner) {
+                table.chain(
+                        NftChain.of(zone.named(REPLY + "-" + HOST)), skipReply(zone, zone.zeroed(zone.destination())));
+            }
+        }
+    }
+
+    private static List<NftRule> skipReply(Zone zone, PacketField client) {
+        String requests = zone.tried().name();
+        return List.of(
+                of(zone, NftFamily.INET)
+                        .isNotIn(requests, client, zone.source(), PROTOCOL, PacketField.SOURCE_PORT)
+                        .goBack(),
+                of(zone, NftFamily.INET)
+                        .isNotIn(requests, client, zone.source(), PROTOCOL, DESTINATION_PORT)
+                        .accept());
     }
 
     /**
@@ -180,23 +308,47 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                             .toList());
         }
         NftRule opens = opensTcp(NftRule.builder())
+                .isNot(signatureField(IpProtocols.TCP), FieldValue.of(ProbePacket.signature(IpProtocols.TCP)))
                 .incomingWithPrefix(DeviceNames.PORT_PREFIX)
                 .goTo(BOTH);
         return table.chain(HookPriority.FLOWS_ON_BRIDGE.chain(NftHook.FORWARD), List.of(opens));
     }
 
     /**
-     * Skips broadcast, multicast, and TCP packets other than SYN. Conntrack also creates entries for TCP connections
+     * Skips broadcast, multicast, the probes of the other protocols, and TCP packets other than SYN. Conntrack also creates entries for TCP connections
      * that it first sees in mid-stream, and their direction may be reversed.
      */
     private static List<NftRule> exclusions() {
         return List.of(
-                NftRule.builder()
-                        .isBetween(PacketField.PACKET_TYPE, u8(1), u8(2))
-                        .accept(),
+                toGroup().accept(),
+                skipProbe(IpProtocols.UDP),
+                skipProbe(IpProtocols.ICMP),
+                skipProbe(IpProtocols.ICMPV6),
                 tcp(NftRule.builder())
                         .isNot(TCP_FLAGS.and(u8(SYN | ACK)), u8(SYN))
                         .accept());
+    }
+
+    private static NftRule.Builder toGroup() {
+        return NftRule.builder().isBetween(PacketField.PACKET_TYPE, u8(1), u8(2));
+    }
+
+    /** The probes of {@code fastdp trace} are no connections of a workload. */
+    private static NftRule skipProbe(int protocol) {
+        return NftRule.builder()
+                .is(signatureField(protocol), FieldValue.of(ProbePacket.signature(protocol)))
+                .is(PROTOCOL, u8(protocol))
+                .accept();
+    }
+
+    private static PacketField signatureField(int protocol) {
+        return PacketField.transport(ProbePacket.SIGNATURE_OFFSET, ProbePacket.signature(protocol).length);
+    }
+
+    private static List<NftRule> selectPorts(String chain) {
+        return Stream.of(Protocol.values())
+                .map(each -> NftRule.builder().is(PROTOCOL, u8(each.number())).goTo(chain))
+                .toList();
     }
 
     private TableContent counting(List<Zone> zones, NftFamily family) {
@@ -213,12 +365,8 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
             addAdmission(zone, family, table);
             for (String stage : List.of(TRIED, PASSED)) {
                 String withPort = zone.withPort(stage);
-                List<NftRule> rules = new ArrayList<>();
-                Stream.of(Protocol.values())
-                        .forEach(each -> rules.add(NftRule.builder()
-                                .is(PROTOCOL, u8(each.number()))
-                                .goTo(withPort)));
-                rules.addAll(count(stage, zone, family, DESTINATION_PORT.and(FieldValue.be16(0))));
+                List<NftRule> rules = new ArrayList<>(selectPorts(withPort));
+                rules.addAll(count(stage, zone, family, NO_PORT));
                 table.chain(NftChain.of(withPort), count(stage, zone, family, DESTINATION_PORT))
                         .chain(NftChain.of(zone.named(stage)), rules);
             }
@@ -227,29 +375,42 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     }
 
     private void addAdmission(Zone zone, NftFamily family, TableContent table) {
-        NftSet rates = NftSet.of(zone.named("rates"), FieldType.address(zone.version));
-        NftSet refused = NftSet.of(zone.named("over-quota"), FieldType.address(zone.version));
-        PacketField source = PacketField.source(zone.version);
-        NftRule admits = of(zone, family)
-                .isNotIn(refused.name(), source)
-                .limitEach(rates.name(), source, NEW_KEYS_PER_SECOND, zone.quota() / 2)
-                .goBack();
+        NftSet rates = NftSet.of(zone.named(RATES), FieldType.address(zone.version));
+        NftSet refused = NftSet.of(zone.named(OVER_QUOTA), FieldType.address(zone.version));
         table.set(rates, (to, set) -> to.addExpiringSet(set, TIMEOUT, zone.size()))
                 .fill(
                         refused,
                         () -> overQuota.stream()
                                 .filter(each -> IpVersion.of(each) == zone.version)
                                 .map(each -> NftElement.of(FieldValue.address(each))))
-                .chain(
-                        NftChain.of(zone.named("admit")),
-                        List.of(admits, NftRule.builder().count(MISSED).accept()));
+                .chain(NftChain.of(zone.named(ADMIT)), admission(zone, family, zone.source()));
+    }
+
+    private static List<NftRule> admission(Zone zone, NftFamily family, PacketField source) {
+        List<NftRule> rules = new ArrayList<>();
+        if (family == NftFamily.INET) {
+            Stream<String> ofZones = Stream.of(Zone.values())
+                    .filter(each -> each.version == zone.version)
+                    .map(each -> each.named(REPLY));
+            Stream.concat(ofZones, Stream.of(Zone.inner(zone.version).named(REPLY + "-" + HOST)))
+                    .forEach(chain -> rules.add(NftRule.builder()
+                            .is(PROTOCOL, u8(IpProtocols.UDP))
+                            .isBetween(DESTINATION_PORT, FieldValue.be16(FIRST_EPHEMERAL_PORT), FieldValue.be16(0xffff))
+                            .jump(chain)));
+        }
+        rules.add(of(zone, family)
+                .isNotIn(zone.named(OVER_QUOTA), source)
+                .limitEach(zone.named(RATES), source, NEW_KEYS_PER_SECOND, zone.quota() / 2)
+                .goBack());
+        rules.add(NftRule.builder().count(MISSED).accept());
+        return rules;
     }
 
     private static List<NftRule> count(String stage, Zone zone, NftFamily family, PacketField port) {
-        PacketField[] key = {PacketField.source(zone.version), PacketField.destination(zone.version), PROTOCOL, port};
+        PacketField[] key = {zone.source(), zone.destination(), PROTOCOL, port};
         NftRule.Builder isNew = of(zone, family).isNotIn(zone.tried().name(), key);
         return List.of(
-                stage.equals(TRIED) ? isNew.jump(zone.named("admit")) : isNew.accept(),
+                stage.equals(TRIED) ? isNew.jump(zone.named(ADMIT)) : isNew.accept(),
                 of(zone, family).renewAndCount(zone.named(stage), key).goBack(),
                 NftRule.builder().count(MISSED).accept());
     }

@@ -1,6 +1,7 @@
 package io.fastdp.flows.feature;
 
 import com.google.common.collect.Sets;
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.config.Ipv6Range;
@@ -11,15 +12,19 @@ import io.fastdp.diagnostics.lookup.DockerContainers;
 import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.feature.Node;
 import io.fastdp.flows.history.FlowEnd;
+import io.fastdp.flows.naming.Attribution;
 import io.fastdp.flows.naming.Attribution.Place;
 import io.fastdp.flows.naming.Workloads;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +35,9 @@ import java.util.Set;
  * Supplies the flow history with facts from the rest of the agent: the node on which an address is, and the workload to
  * which a local container belongs. Thread-safe.
  */
-record FlowSources(LaunchConfig config, Node node, ContainerRuntime containers) {
+record FlowSources(LaunchConfig config, Node node, ContainerRuntime containers) implements Attribution.Addresses {
+    private static final InetAddress BROADCAST = InetAddresses.forString("255.255.255.255");
+
     /** The containers' IPv4 and IPv6 address ranges. */
     List<IpPrefix> networks() {
         return Ipv6Range.withDerived(
@@ -47,7 +54,8 @@ record FlowSources(LaunchConfig config, Node node, ContainerRuntime containers) 
      * network is assumed to be on the node that owns its range. An address belongs to a node's bridge if its MAC
      * address equals that node's peer name.
      */
-    Map<InetAddress, Place> locate(Set<InetAddress> wanted) {
+    @Override
+    public Map<InetAddress, Place> locate(Set<InetAddress> wanted) {
         PeerName self = node.network().rpc().self();
         Map<InetAddress, Place> places = new HashMap<>();
         List<IpPrefix> networks = networks();
@@ -85,6 +93,27 @@ record FlowSources(LaunchConfig config, Node node, ContainerRuntime containers) 
         return places;
     }
 
+    @Override
+    public boolean isGroup(InetAddress address) {
+        return address.isMulticastAddress()
+                || address.equals(BROADCAST)
+                || networks().stream()
+                        .anyMatch(each -> !each.isIpv6() && each.last().equals(address));
+    }
+
+    Optional<InetAddress> bridgeAddress(IpVersion version) {
+        long self = node.network().rpc().self().value();
+        return endpoints().local().entrySet().stream()
+                .filter(each -> each.getKey().toLong() == self)
+                .flatMap(each -> each.getValue().addresses().stream())
+                .filter(address -> IpVersion.of(address) == version && !address.isLinkLocalAddress())
+                .min(Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned));
+    }
+
+    private FlowEnd container(String name) {
+        return FlowEnd.container(name).on(config.identity().nickName());
+    }
+
     /**
      * Looks up a container's workload at the API server, or its name at Docker. Blocks.
      *
@@ -96,7 +125,7 @@ record FlowSources(LaunchConfig config, Node node, ContainerRuntime containers) 
         if (named.isPresent()) {
             PodRef ref = named.get();
             if (api.isEmpty()) {
-                return Optional.of(FlowEnd.container(ref.toString()));
+                return Optional.of(container(ref.toString()));
             }
             // The API server may list a static pod only after its container has started.
             return orRetry(
@@ -111,14 +140,14 @@ record FlowSources(LaunchConfig config, Node node, ContainerRuntime containers) 
         if (port.ownName().isEmpty()) {
             // Ask for the name of the Docker endpoint, because a short job may never appear in a list of running
             // containers.
-            return orRetry(container, containers.nameOfEndpoint(port.port()).map(FlowEnd::container));
+            return orRetry(container, containers.nameOfEndpoint(port.port()).map(this::container));
         }
         var docker = new DockerContainers(containers);
         Optional<String> name = docker.of(port).map(ContainerRuntime.Listed::name);
         if (docker.failure().isPresent()) {
             throw new IOException(docker.failure().get());
         }
-        return name.or(port::ownName).map(FlowEnd::container);
+        return name.or(port::ownName).map(this::container);
     }
 
     /**

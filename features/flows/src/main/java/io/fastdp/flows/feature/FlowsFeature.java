@@ -18,6 +18,7 @@ import io.fastdp.feature.flag.FlagException;
 import io.fastdp.feature.flag.FlagReader;
 import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.flows.ClusterFacts;
 import io.fastdp.flows.FlowHistoryReport;
 import io.fastdp.flows.FlowRecorder;
 import io.fastdp.flows.FlowRpc;
@@ -107,7 +108,8 @@ public final class FlowsFeature implements Feature<FlowsFeature.Settings, FlowHi
                 context.kernel(),
                 config.datapath().bridge(),
                 sources.networks(),
-                sources::locate,
+                sources,
+                sources::bridgeAddress,
                 node.host().attached(),
                 rpc,
                 context.problems());
@@ -125,6 +127,10 @@ public final class FlowsFeature implements Feature<FlowsFeature.Settings, FlowHi
         @Override
         public AttachmentHooks attachmentHooks(FeatureContext.Platform platform, AttachmentHooks hooks) {
             Optional<ApiServerClient> api = platform.service(ApiServerClient.class);
+            api.ifPresent(client -> sources.node()
+                    .network()
+                    .rpc()
+                    .register(ClusterFacts.KIND, (requester, request) -> ClusterFacts.read(client, request)));
             recorder.start(
                     container -> sources.find(container, api),
                     platform.service(PolicyControl.class),

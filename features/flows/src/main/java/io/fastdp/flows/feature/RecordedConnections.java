@@ -2,53 +2,97 @@ package io.fastdp.flows.feature;
 
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.feature.cli.CommandOption;
 import io.fastdp.feature.cli.UsageException;
+import io.fastdp.flows.check.HistoryCheck;
+import io.fastdp.flows.check.PolicyLint;
+import io.fastdp.flows.check.RowJudge;
 import io.fastdp.flows.cli.HistorySource;
 import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.report.Cluster;
 import io.fastdp.flows.report.ClusterHistory;
-import io.fastdp.flows.report.HistoryCheck;
 import io.fastdp.flows.report.NodeExport;
-import io.fastdp.flows.report.PolicySuggestion;
-import io.fastdp.flows.report.RowJudge;
+import io.fastdp.flows.suggest.PolicySuggestion;
+import io.fastdp.flows.workload.WorkloadCatalog;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.PolicyReport;
 import io.fastdp.policy.feature.ConnectionHistory;
 import io.fastdp.policy.model.Policy;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Gives {@code fastdp policy} the flow history. Stateless. */
 public final class RecordedConnections implements ConnectionHistory {
+    private static final int MAX_REMARKS = 40;
+    private static final CommandOption ADD = new CommandOption.Declared("--add WORKLOADS", """
+            Also allow the connections from and to these workloads that were refused. Separate the names by commas.""");
+    private static final CommandOption EXCLUDE = new CommandOption.Declared("--exclude WORKLOADS", """
+            Allow nothing for these workloads.""");
+
     @Override
-    public List<CommandOption> options() {
-        return List.of(HistorySource.SINCE, HistorySource.FILE);
+    public List<CommandOption> checkOptions() {
+        return List.of(HistorySource.SINCE, HistorySource.FILE, HistorySource.API_SERVERS);
+    }
+
+    @Override
+    public List<CommandOption> suggestOptions() {
+        return List.of(ADD, EXCLUDE, HistorySource.SINCE, HistorySource.FILE, HistorySource.API_SERVERS);
     }
 
     @Override
     public Selection select(Call call) throws UsageException, IOException {
         HistorySource source = source(call);
         Instant since = source.since();
-        if (call.options().option(HistorySource.FILE).isPresent()) {
-            List<NodeExport> exported = source.read(List.of());
-            return namespaces -> Optional.of(rows(exported, since, namespaces));
-        }
-        return namespaces -> {
-            List<NodeExport> nodes = source.readIfAvailable(namespaces);
-            return nodes.isEmpty() ? Optional.empty() : Optional.of(rows(nodes, since, namespaces));
+        Set<InetAddress> apiServers = source.apiServers();
+        boolean isExported = call.options().option(HistorySource.FILE).isPresent();
+        List<NodeExport> exported = isExported ? source.read(List.of()) : List.of();
+        return (namespaces, policies) -> {
+            List<NodeExport> nodes = isExported ? exported : source.readIfAvailable(namespaces);
+            if (nodes.isEmpty()) {
+                // An empty export means that another node judges the history.
+                warn(
+                        call,
+                        new PolicyLint(new Cluster(Set.of(), apiServers, false), List.of(), Set.of()),
+                        isExported ? List.of() : policies);
+                return isExported ? Optional.of((agent, answer, verdict, isJson) -> answer) : Optional.empty();
+            }
+            ClusterHistory history = ClusterHistory.merge(nodes, since);
+            WorkloadCatalog catalog = history.catalog();
+            Cluster cluster = source.cluster("", apiServers);
+            warn(call, new PolicyLint(cluster, history.networks(), catalog.changingLabels()), policies);
+            return Optional.of((agent, answer, verdict, isJson) -> HistoryCheck.of(
+                            history, catalog, cluster, namespaces, rows -> cuts(agent, rows))
+                    .joinedWith(answer, verdict, isJson));
         };
     }
 
-    private static Rows rows(List<NodeExport> nodes, Instant since, List<String> namespaces) {
-        return (agent, answer, isJson) -> nodes.isEmpty()
-                ? answer
-                : HistoryCheck.of(ClusterHistory.merge(nodes, since), namespaces, rows -> cuts(agent, rows))
-                        .joinedWith(answer, isJson);
+    private static void warn(Call call, PolicyLint lint, List<Policy> policies) {
+        print(
+                call,
+                policies.stream()
+                        .flatMap(each -> lint.warnings(each).stream())
+                        .map("warning: "::concat)
+                        .toList(),
+                "");
+    }
+
+    private static void print(Call call, List<String> remarks, String whereMore) {
+        remarks.stream()
+                .limit(MAX_REMARKS)
+                .forEach(each -> call.console().err().println("fastdp: " + LogMessageFormatter.singleLine(each)));
+        if (remarks.size() > MAX_REMARKS) {
+            call.console()
+                    .err()
+                    .println("fastdp: warning: and " + (remarks.size() - MAX_REMARKS) + " more" + whereMore);
+        }
     }
 
     private static RowJudge.Cuts cuts(Agent agent, NodeHistory rows) throws IOException {
@@ -64,7 +108,14 @@ public final class RecordedConnections implements ConnectionHistory {
     public String suggest(Call call, String namespace) throws UsageException, IOException {
         HistorySource source = source(call);
         Instant since = source.since();
-        return PolicySuggestion.of(ClusterHistory.merge(source.read(List.of(namespace)), since), namespace);
+        Set<InetAddress> apiServers = source.apiServers();
+        ClusterHistory history = ClusterHistory.merge(source.read(List.of(namespace)), since);
+        PolicySuggestion.Result result = PolicySuggestion.of(
+                history,
+                source.cluster(namespace, apiServers),
+                new PolicySuggestion.Request(namespace, source.list(ADD), source.list(EXCLUDE)));
+        print(call, result.remarks(), ", which the file's comments have");
+        return result.manifest();
     }
 
     private static HistorySource source(Call call) {

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The flow history of one node. When it is full, the oldest row of the source with the most rows is evicted. Not
@@ -24,11 +26,13 @@ public final class FlowHistory {
      */
     private static final int ROW_SIZE = 2000;
 
-    private final FairTable<String, Key, Tally> rows = new FairTable<>(MAX_ROWS);
+    private final FairTable<String, Key, Value> rows = new FairTable<>(MAX_ROWS);
     private final Map<String, Tally> gaps = new TreeMap<>();
     private Instant from;
 
     private record Key(RecordedFlow flow, boolean isBlocked, FlowRow.SeenBy seenBy) {}
+
+    private record Value(Tally tally, @Nullable Refusal refusal) {}
 
     public FlowHistory(Instant from) {
         this.from = from;
@@ -43,18 +47,32 @@ public final class FlowHistory {
     /** Adds connections to their row. A count of 0 only keeps an existing row from expiring. */
     public void add(FlowRow row) {
         FlowEnd source = row.flow().source();
-        // A sender can forge any number of addresses. So all outside clients count as one source for eviction, and so
-        // do all unknown ones.
-        String owner = (source.address().isPresent() ? source.kind().name() : source.toString()).intern();
+        String owner = ownerOf(source).intern();
         Key key = new Key(row.flow(), row.isBlocked(), row.seenBy());
-        Tally sum = rows.remove(owner, key).map(row.tally()::plus).orElse(row.tally());
+        Tally sum =
+                rows.remove(owner, key).map(it -> it.tally().plus(row.tally())).orElse(row.tally());
         if (sum.count() > 0) {
             int weight = 1 + (source.size() + row.flow().destination().size()) / ROW_SIZE;
-            rows.put(new FairTable.Entry<>(owner, key, sum, weight))
+            rows.put(new FairTable.Entry<>(
+                            owner, key, new Value(sum, row.refusal().orElse(null)), weight))
                     .forEach(lost -> add(
                             Gap.EVICTED,
-                            new Tally(1, lost.value().first(), lost.value().last())));
+                            new Tally(
+                                    1,
+                                    lost.value().tally().first(),
+                                    lost.value().tally().last())));
         }
+    }
+
+    /**
+     * The source as which an end counts for eviction. A sender can forge any number of addresses, and a scheduler can
+     * start any number of runs. So all outside clients count as one source, and so do all runs in a namespace.
+     */
+    private static String ownerOf(FlowEnd source) {
+        if (source.address().isPresent()) {
+            return source.kind().name();
+        }
+        return source.isRun() ? source.namespace() + "/" : source.toString();
     }
 
     public void add(Gap gap, Tally tally) {
@@ -66,7 +84,7 @@ public final class FlowHistory {
         from = Comparators.min(now, Comparators.max(from, oldest));
         gaps.values().removeIf(each -> each.lastTime().isBefore(oldest));
         rows.entries().stream()
-                .filter(each -> each.value().last() < oldest.getEpochSecond())
+                .filter(each -> each.value().tally().last() < oldest.getEpochSecond())
                 .forEach(each -> rows.remove(each.owner(), each.key()));
     }
 
@@ -88,7 +106,11 @@ public final class FlowHistory {
     public List<FlowRow> rows() {
         return rows.entries().stream()
                 .map(each -> new FlowRow(
-                        each.key().flow(), each.key().isBlocked(), each.key().seenBy(), each.value()))
+                        each.key().flow(),
+                        each.key().isBlocked(),
+                        each.key().seenBy(),
+                        each.value().tally(),
+                        Optional.ofNullable(each.value().refusal())))
                 .toList();
     }
 }

@@ -23,10 +23,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -37,10 +40,13 @@ import java.util.zip.InflaterInputStream;
  *
  * @param workloads all workloads that the node knows. Those without rows are included, so that a suggested policy does
  *     not select them by accident.
+ * @param running those that have a pod on the node now
  */
-public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> rows) {
+public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> running, List<FlowRow> rows) {
     private static final int VERSION = 1;
     private static final ImmutableList<FlowRow.SeenBy> SEEN_BY = ImmutableList.copyOf(FlowRow.SeenBy.values());
+    private static final String RUNNING = "running";
+    private static final String REFUSAL = "refusal";
     private static final int MAX_ENDS = 65_535;
     private static final int MAX_INFLATED_BYTES = 48 << 20;
 
@@ -53,6 +59,27 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
     public record Header(Instant from, Instant until, List<IpPrefix> networks, Map<String, Tally> gaps)
             implements JsonRecord {}
 
+    /** An entry of the format's table of ends. The entry of a blocked row's source also holds the row's refusal. */
+    private record Entry(FlowEnd end, Optional<Refusal> refusal) {
+        static Entry of(FlowEnd end) {
+            return new Entry(end, Optional.empty());
+        }
+
+        static Entry sourceOf(FlowRow row) {
+            return new Entry(row.flow().source(), row.refusal());
+        }
+
+        JsonField toJson(boolean isRunning) {
+            JsonField json = JsonField.root(JsonWriter.outline(end, false));
+            json = isRunning ? json.with(RUNNING, true) : json;
+            return refusal.isPresent() ? json.with(REFUSAL, refusal.get()) : json;
+        }
+    }
+
+    public NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> rows) {
+        this(header, workloads, Set.of(), rows);
+    }
+
     /** Writes what follows the history in a file. */
     public interface Trailer {
         void write(DataOutput out) throws IOException;
@@ -63,12 +90,12 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
     }
 
     public byte[] encode(Trailer trailer) {
-        Map<FlowEnd, Integer> ends = new LinkedHashMap<>();
+        Map<Entry, Integer> ends = new LinkedHashMap<>();
         Stream.concat(
-                        workloads.stream(),
+                        workloads.stream().map(Entry::of),
                         rows.stream()
                                 .flatMap(row -> Stream.of(
-                                        row.flow().source(), row.flow().destination())))
+                                        Entry.sourceOf(row), Entry.of(row.flow().destination()))))
                 .forEach(end -> ends.putIfAbsent(end, ends.size()));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
@@ -76,8 +103,9 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
             out.writeByte(VERSION);
             writeJson(header, out);
             out.writeInt(ends.size());
-            for (FlowEnd end : ends.keySet()) {
-                writeJson(end, out);
+            for (Entry each : ends.keySet()) {
+                out.writeUTF(JsonWriter.compact(
+                        each.toJson(running.contains(each.end())).value()));
             }
             out.writeInt(rows.size());
             for (FlowRow row : rows) {
@@ -92,9 +120,9 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
         return bytes.toByteArray();
     }
 
-    private static void write(FlowRow row, Map<FlowEnd, Integer> ends, DataOutput out) throws IOException {
-        out.writeShort(Objects.requireNonNull(ends.get(row.flow().source())));
-        out.writeShort(Objects.requireNonNull(ends.get(row.flow().destination())));
+    private static void write(FlowRow row, Map<Entry, Integer> ends, DataOutput out) throws IOException {
+        out.writeShort(Objects.requireNonNull(ends.get(Entry.sourceOf(row))));
+        out.writeShort(Objects.requireNonNull(ends.get(Entry.of(row.flow().destination()))));
         out.writeByte(row.flow().port().protocol());
         out.writeShort(row.flow().port().port());
         out.writeBoolean(row.isBlocked());
@@ -127,15 +155,22 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
                 throw new IOException("its format " + version + " is that of a later release");
             }
             Header header = readJson(in, Header.class);
-            List<FlowEnd> ends = new ArrayList<>();
+            List<Entry> ends = new ArrayList<>();
+            Set<FlowEnd> running = new HashSet<>();
             for (int left = Objects.checkIndex(in.readInt(), MAX_ENDS + 1); left > 0; left--) {
-                ends.add(readJson(in, FlowEnd.class).shared());
+                JsonField json = JsonField.parse(in.readUTF().getBytes(UTF_8));
+                FlowEnd end = json.as(FlowEnd.class).shared();
+                ends.add(new Entry(end, json.get(REFUSAL).optional(it -> it.as(Refusal.class))));
+                if (json.has(RUNNING)) {
+                    running.add(end);
+                }
             }
             List<FlowRow> rows = new ArrayList<>();
             for (int left = Objects.checkIndex(in.readInt(), FlowHistory.MAX_ROWS + 1); left > 0; left--) {
+                Entry source = ends.get(in.readUnsignedShort());
                 RecordedFlow flow = new RecordedFlow(
-                        ends.get(in.readUnsignedShort()),
-                        ends.get(in.readUnsignedShort()),
+                        source.end(),
+                        ends.get(in.readUnsignedShort()).end(),
                         new Port(in.readUnsignedByte(), in.readUnsignedShort()));
                 rows.add(new FlowRow(
                         flow,
@@ -144,12 +179,18 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, List<FlowRow> 
                         new Tally(
                                 Math.max(0, in.readLong()),
                                 Integer.toUnsignedLong(in.readInt()),
-                                Integer.toUnsignedLong(in.readInt()))));
+                                Integer.toUnsignedLong(in.readInt())),
+                        source.refusal()));
             }
             return new NodeHistory(
-                    header, ends.stream().filter(FlowEnd::isWorkload).toList(), rows);
+                    header,
+                    ends.stream().map(Entry::end).filter(FlowEnd::isWorkload).toList(),
+                    running,
+                    rows);
         } catch (EOFException | IndexOutOfBoundsException e) {
             throw new IOException("it is truncated or too large, or a number in it is out of range", e);
+        } catch (JsonFieldException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 

@@ -48,9 +48,15 @@ public final class Attribution {
     private final Set<PeerName> outdated = new HashSet<>();
     private List<Waiting> pending = new ArrayList<>();
 
-    /** Finds out where addresses are now. The result omits those outside the network. */
+    /** What the rest of the agent knows about addresses. */
     public interface Addresses {
+        /** Finds out where addresses are now. The result omits those outside the network. */
         Map<InetAddress, Place> locate(Set<InetAddress> wanted);
+
+        /** Whether an address is that of a multicast group, or a broadcast address. */
+        default boolean isGroup(InetAddress address) {
+            return address.isMulticastAddress();
+        }
     }
 
     /**
@@ -61,8 +67,37 @@ public final class Attribution {
      */
     public record Place(Optional<PeerName> node, Optional<String> bridgeOf) {}
 
-    /** An observation whose source and destination have been attributed. */
-    public record Named(Observation observation, FlowEnd source, FlowEnd destination, FlowRow.SeenBy seenBy) {}
+    /**
+     * An observation whose source and destination have been attributed.
+     *
+     * @param hasLocalSource whether the source is a container of this node
+     */
+    public record Named(
+            Observation observation,
+            FlowEnd source,
+            FlowEnd destination,
+            FlowRow.SeenBy seenBy,
+            boolean hasLocalSource) {
+        /**
+         * Whether these connections belong in this node's history. The kubelet's probes do not, and neither do connections
+         * that another node reports: this host's to a remote container, and a remote container's to a group.
+         */
+        public boolean isRecorded() {
+            boolean isToLocal = seenBy != FlowRow.SeenBy.SENDER;
+            return switch (observation.origin()) {
+                case NETWORK -> hasLocalSource || destination.kind() != Kind.GROUP;
+                case HOST -> isToLocal;
+                case POSSIBLE_PROBE ->
+                    isToLocal
+                            && destination.isAttached()
+                            && destination
+                                    .template()
+                                    .filter(it -> it.probedPorts()
+                                            .contains(observation.connection().port()))
+                                    .isEmpty();
+            };
+        }
+    }
 
     private record Waiting(Observation observation, long since) {}
 
@@ -121,7 +156,8 @@ public final class Attribution {
                         each,
                         source.orElseGet(() -> unknown(connection.source())),
                         destination.orElseGet(() -> unknown(connection.destination())),
-                        lookup.seenBy(each)));
+                        lookup.seenBy(each),
+                        lookup.isLocal(connection.source(), each)));
             } else {
                 waiting.add(entry);
             }
@@ -165,6 +201,9 @@ public final class Attribution {
         /** Returns who held the address during the observation, or empty if the answer may still change. */
         private Optional<FlowEnd> holder(InetAddress address, Observation seen) {
             List<Located> found = during(address, seen.all());
+            if (found.isEmpty() && addresses.isGroup(address)) {
+                return Optional.of(FlowEnd.at(Kind.GROUP, "", address));
+            }
             Optional<Place> place = Optional.ofNullable(places.get(address));
             if (found.isEmpty() && place.isEmpty()) {
                 return Optional.of(FlowEnd.at(Kind.OUTSIDE, "", address));

@@ -32,7 +32,7 @@ public record Lease(
                 it -> it.size() <= FlowEnd.MAX_SIZE ? it.shared() : FlowEnd.at(FlowEnd.Kind.UNKNOWN, "", address));
     }
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return period.end() == OPEN;
     }
 

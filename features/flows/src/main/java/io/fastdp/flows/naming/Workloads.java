@@ -1,6 +1,7 @@
 package io.fastdp.flows.naming;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.kubernetes.objects.KubeVirt;
@@ -8,6 +9,7 @@ import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.policy.model.PodAndNamespaceReader;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +18,10 @@ import java.util.regex.Pattern;
 
 /** Reduces a pod to what it has in common with the other pods of its workload. Pure. */
 public final class Workloads {
-    private static final Set<String> TEMPLATE_HASHES = Set.of("pod-template-hash", "rollouts-pod-template-hash");
+    /** The labels with which controllers tell their ReplicaSets apart, and the kinds of those controllers. */
+    private static final Map<String, String> TEMPLATE_HASHES =
+            Map.of("pod-template-hash", "Deployment", "rollouts-pod-template-hash", "Rollout");
+
     private static final Set<String> JOB_NAMES = Set.of("job-name", "batch.kubernetes.io/job-name");
 
     /** The labels that differ between the pods or the runs of one workload. */
@@ -46,30 +51,37 @@ public final class Workloads {
     public static FlowEnd of(PodRef ref, PodObject pod) {
         Map<String, String> labels = new HashMap<>(pod.metadata().labels());
         Optional<ObjectMeta.Owner> owner = pod.metadata().ownerReferences().stream()
-                .filter(each -> each.controller()
-                        && !each.kind().equals("Node")
-                        && !each.name().isEmpty())
+                .filter(each -> each.controller() && !each.name().isEmpty())
                 .findFirst();
-        String name = owner.map(ObjectMeta.Owner::name).orElse(ref.name());
-        for (String key : TEMPLATE_HASHES) {
-            String hash = labels.remove(key);
+        String controller = owner.map(ObjectMeta.Owner::kind).orElse("");
+        String name = owner.filter(it -> !it.kind().equals("Node"))
+                .map(ObjectMeta.Owner::name)
+                .orElse(ref.name());
+        for (Map.Entry<String, String> each : TEMPLATE_HASHES.entrySet()) {
+            String hash = labels.remove(each.getKey());
             if (hash != null && name.endsWith("-" + hash)) {
                 name = name.substring(0, name.length() - hash.length() - 1);
+                controller = each.getValue();
             }
         }
         Matcher scheduled = SCHEDULED.matcher(name);
-        if (owner.filter(it -> it.kind().equals("Job")).isPresent() && scheduled.matches()) {
+        if (controller.equals("Job") && scheduled.matches()) {
             name = scheduled.group(1);
+            controller = "CronJob";
             labels.keySet().removeAll(JOB_NAMES);
         }
         labels.keySet().removeAll(GENERATED);
         return FlowEnd.workload(
-                ref.namespace(),
-                name,
-                labels,
-                Lists.transform(
-                        PodAndNamespaceReader.ports(pod.spec()),
-                        each -> new FlowEnd.NamedPort(
-                                each.name().protocol(), each.name().name(), each.number())));
+                        ref.namespace(),
+                        name,
+                        labels,
+                        Lists.transform(
+                                PodAndNamespaceReader.ports(pod.spec()),
+                                each -> new FlowEnd.NamedPort(
+                                        each.name().protocol(), each.name().name(), each.number())))
+                .with(new FlowEnd.Template(
+                        controller,
+                        List.copyOf(Sets.difference(pod.metadata().labels().keySet(), labels.keySet())),
+                        pod.probedPorts()));
     }
 }

@@ -8,7 +8,10 @@ import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.FlowRow.SeenBy;
 import io.fastdp.flows.history.NodeHistory;
 import io.fastdp.flows.history.RecordedFlow;
+import io.fastdp.flows.history.Refusal;
 import io.fastdp.flows.history.Tally;
+import io.fastdp.flows.workload.EndNames;
+import io.fastdp.flows.workload.WorkloadCatalog;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.time.Instant;
@@ -18,8 +21,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,13 +31,16 @@ import java.util.stream.Stream;
  *
  * @param networks the containers' address ranges
  * @param workloads the workloads that any node knows; one whose labels have changed occurs once for each set of labels
+ * @param running those that have a pod on a node that has answered
  * @param rows at most one allowed and one blocked row for each flow
  */
-public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<FlowEnd> workloads, List<FlowRow> rows) {
+public record ClusterHistory(
+        Coverage coverage, List<IpPrefix> networks, Set<FlowEnd> workloads, Set<FlowEnd> running, List<FlowRow> rows) {
     /** Merges the rows that had a connection since a time. Throws if no node has answered. */
     public static ClusterHistory merge(List<NodeExport> nodes, Instant since) throws IOException {
         Map<RecordedFlow, Views> flows = new HashMap<>();
         Set<FlowEnd> workloads = new HashSet<>();
+        Set<FlowEnd> running = new HashSet<>();
         List<NodeHistory.Header> headers = new ArrayList<>();
         List<Coverage.Missing> missing = new ArrayList<>();
         List<Coverage.NotCounted> gaps = new ArrayList<>();
@@ -43,6 +49,7 @@ public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<Flo
                 NodeHistory history = each.history();
                 headers.add(history.header());
                 workloads.addAll(history.workloads());
+                running.addAll(history.running());
                 history.rows()
                         .forEach(row -> flows.computeIfAbsent(row.flow(), flow -> new Views())
                                 .add(row));
@@ -56,11 +63,7 @@ public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<Flo
             }
         }
         if (headers.isEmpty()) {
-            throw new IOException("there is no flow history"
-                    + missing.stream()
-                            .limit(1)
-                            .map(each -> "; " + each.node() + ": " + each.reason())
-                            .collect(Collectors.joining()));
+            throw noHistory(missing);
         }
         gaps.removeIf(gap -> gap.last().isBefore(since));
         List<Instant> starts = Lists.transform(headers, each -> Comparators.max(each.from(), since));
@@ -77,10 +80,41 @@ public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<Flo
                         .distinct()
                         .toList(),
                 workloads,
+                running,
                 flows.entrySet().stream()
                         .flatMap(each -> each.getValue().rows(each.getKey()))
                         .filter(row -> row.tally().last() >= since.getEpochSecond())
                         .toList());
+    }
+
+    /** Throws if no node has answered. */
+    public static void requireAny(List<NodeExport> nodes) throws IOException {
+        if (nodes.stream().allMatch(each -> each.data().isEmpty())) {
+            throw noHistory(Lists.transform(nodes, each -> new Coverage.Missing(each.node(), each.reason())));
+        }
+    }
+
+    private static IOException noHistory(List<Coverage.Missing> missing) {
+        return new IOException("there is no flow history"
+                + (missing.isEmpty()
+                        ? ""
+                        : "; " + missing.get(0).node() + ": " + missing.get(0).reason()));
+    }
+
+    public EndNames names() {
+        Set<FlowEnd> ends = new HashSet<>(workloads);
+        for (FlowRow row : rows) {
+            for (FlowEnd end : List.of(row.flow().source(), row.flow().destination())) {
+                if (end.host().isPresent()) {
+                    ends.add(end);
+                }
+            }
+        }
+        return new EndNames(ends);
+    }
+
+    public WorkloadCatalog catalog() {
+        return new WorkloadCatalog(workloads, running, rows);
     }
 
     /** What the senders' and the receivers' nodes have counted of one flow. */
@@ -90,9 +124,11 @@ public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<Flo
         private Tally blocked = Tally.NONE;
         private Tally local = Tally.NONE;
         private boolean isRefusedByReceiver;
+        private Optional<Refusal> refusal = Optional.empty();
 
         private void add(FlowRow row) {
             if (row.isBlocked()) {
+                refusal = row.tally().last() >= blocked.last() ? row.refusal() : refusal;
                 blocked = blocked.plus(row.tally());
                 isRefusedByReceiver |= row.seenBy() == SeenBy.RECEIVER;
                 return;
@@ -116,7 +152,7 @@ public record ClusterHistory(Coverage coverage, List<IpPrefix> networks, Set<Flo
             SeenBy seenBy = local.count() + received.count() > 0 ? SeenBy.BOTH : SeenBy.SENDER;
             return Stream.of(
                             new FlowRow(flow, false, seenBy, local.plus(remote)),
-                            new FlowRow(flow, true, SeenBy.BOTH, blocked))
+                            new FlowRow(flow, true, SeenBy.BOTH, blocked, refusal))
                     .filter(row -> row.tally().count() > 0);
         }
     }

@@ -33,12 +33,12 @@ public record Coverage(
     /** A {@link Gap} of one node. */
     public record NotCounted(String node, String code, long count, Instant first, Instant last) implements JsonRecord {}
 
-    static String shown(Instant time) {
+    public static String shown(Instant time) {
         return TIME.format(time);
     }
 
     /** Appends a description of the coverage to a page. */
-    TextPage describe(TextPage page) {
+    public TextPage describe(TextPage page) {
         page.line("History of " + Plural.of(nodes, "node") + ", from " + shown(from) + " to " + shown(until) + " UTC."
                 + (shown(allFrom).equals(shown(from)) ? "" : " The last node began at " + shown(allFrom) + "."));
         Multimaps.index(missing, Missing::reason)
@@ -52,6 +52,6 @@ public record Coverage(
                         + shown(Collections.max(Collections2.transform(all, NotCounted::last))) + ": "
                         + Gap.describe(
                                 code, all.stream().mapToLong(NotCounted::count).sum())));
-        return page.line("Never counted: multicast, older connections, and those from a container's node.");
+        return page.line("Never counted: older connections, blocked multicast, and the kubelet's probes.");
     }
 }

@@ -49,8 +49,14 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
 
     /** Fetches the rows that involve any of the namespaces, or all rows. Blocks, and announces a long download. */
     public static List<NodeExport> fetch(
-            RpcClient rpc, List<String> nodes, List<String> namespaces, Consumer<String> progress) throws IOException {
-        List<RpcReply<Part>> copies = rpc.request(FlowRpc.KIND, new Request(namespaces, "", 0), nodes, TIMEOUT);
+            RpcClient rpc,
+            List<String> nodes,
+            List<String> namespaces,
+            Optional<Duration> maxAge,
+            Consumer<String> progress)
+            throws IOException {
+        List<RpcReply<Part>> copies = rpc.request(
+                FlowRpc.KIND, new Request(namespaces, "", 0, maxAge.map(Duration::toSeconds)), nodes, TIMEOUT);
         long megabytes = copies.stream().mapToLong(each -> each.answer().size()).sum() / 1_000_000;
         if (megabytes >= LONG_DOWNLOAD_MB) {
             progress.accept("fetching " + megabytes + " MB of history from " + copies.size() + " nodes");
@@ -73,7 +79,10 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
                 throw new IOException(BAD_SIZE);
             }
             RpcChunks.Source source = offset -> rpc.requestOne(
-                            FlowRpc.KIND, new Request(List.of(), copy.id(), offset), prepared.peer(), TIMEOUT)
+                            FlowRpc.KIND,
+                            new Request(List.of(), copy.id(), offset, Optional.empty()),
+                            prepared.peer(),
+                            TIMEOUT)
                     .answerOrThrow()
                     .data();
             ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -155,7 +164,7 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
         }
     }
 
-    NodeHistory history() throws IOException {
+    public NodeHistory history() throws IOException {
         String encoded = data.orElseThrow(() -> new IOException(reason));
         try {
             return NodeHistory.decode(Base64.getDecoder().decode(encoded));

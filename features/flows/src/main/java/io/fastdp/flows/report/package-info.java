@@ -1,4 +1,4 @@
-/** Merges the histories of all nodes, checks policies against them, and suggests policies. */
+/** Merges the histories of all nodes, and prints them. */
 @NullMarked
 package io.fastdp.flows.report;
 

@@ -1,11 +1,17 @@
 package io.fastdp.flows.history;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.flows.report.NodeExport;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.explain.Port;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** Builds histories for tests. Connections are TCP, and workloads are in the namespace {@code shop}. */
 public final class Rows {
@@ -19,6 +25,37 @@ public final class Rows {
 
     public static FlowEnd app(String name, Map<String, String> labels) {
         return FlowEnd.workload("shop", name, labels, List.of());
+    }
+
+    /**
+     * A pod as an agent records it.
+     *
+     * @param controller its kind; blank for none
+     * @param labels as {@code key=value}, or only the key of a generated one
+     */
+    public static FlowEnd pod(String controller, String name, String... labels) {
+        Map<String, String> kept = new HashMap<>();
+        List<String> generated = new ArrayList<>();
+        for (String each : labels) {
+            int equals = each.indexOf('=');
+            if (equals < 0) {
+                generated.add(each);
+            } else {
+                kept.put(each.substring(0, equals), each.substring(equals + 1));
+            }
+        }
+        return app(name, kept).with(new FlowEnd.Template(controller, generated, List.of()));
+    }
+
+    /** Exports the history of one node. */
+    public static NodeExport export(String node, Set<FlowEnd> running, List<FlowRow> rows) {
+        byte[] encoded = new NodeHistory(history(rows).header(), List.copyOf(running), running, rows).encode();
+        return new NodeExport(node, true, Optional.of(Base64.getEncoder().encodeToString(encoded)), "");
+    }
+
+    public static FlowRow later(FlowRow row, int seconds) {
+        return new FlowRow(
+                row.flow(), row.isBlocked(), row.seenBy(), blocked(row, seconds).tally());
     }
 
     public static FlowEnd outside(int number) {

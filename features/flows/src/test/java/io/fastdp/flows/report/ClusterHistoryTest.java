@@ -3,23 +3,26 @@ package io.fastdp.flows.report;
 import static io.fastdp.flows.history.Rows.allowed;
 import static io.fastdp.flows.history.Rows.app;
 import static io.fastdp.flows.history.Rows.blocked;
-import static io.fastdp.flows.history.Rows.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.FlowRow.SeenBy;
+import io.fastdp.flows.history.Refusal;
 import io.fastdp.flows.history.Rows;
+import io.fastdp.flows.suggest.PolicySuggestion;
+import io.fastdp.policy.model.PolicyType;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,12 +32,7 @@ class ClusterHistoryTest {
     private static final NodeExport SILENT = new NodeExport("b", false, Optional.empty(), "it is busy");
 
     static NodeExport export(String node, FlowRow... rows) {
-        return new NodeExport(
-                node,
-                true,
-                Optional.of(Base64.getEncoder()
-                        .encodeToString(history(List.of(rows)).encode())),
-                "");
+        return Rows.export(node, Set.of(), List.of(rows));
     }
 
     private static FlowRow seenBy(SeenBy side) {
@@ -65,7 +63,11 @@ class ClusterHistoryTest {
         ClusterHistory all =
                 merge(export("a", seenBy(SeenBy.SENDER)), SILENT, new NodeExport("c", true, Optional.of("?"), ""));
 
-        assertThat(PolicySuggestion.of(all, "shop"))
+        assertThat(PolicySuggestion.of(
+                                all,
+                                new Cluster(Set.of(), Set.of(), false),
+                                new PolicySuggestion.Request("shop", List.of(), List.of()))
+                        .manifest())
                 .contains("# No answer from b: it is busy", "# No answer from c: its history cannot be read")
                 .doesNotContain("ingress:");
     }
@@ -93,10 +95,31 @@ class ClusterHistoryTest {
     }
 
     @Test
+    void blockedFlowShowsItsPoliciesAndIsRedInTheGraph() throws IOException {
+        Optional<Refusal> refusal = Optional.of(new Refusal(PolicyType.INGRESS, List.of("shop/default-deny")));
+        FlowRow refused = new FlowRow(
+                allowed(FlowEnd.container("a\"b"), app("db"), 22).flow(), true, SeenBy.BOTH, ROW.tally(), refusal);
+        FlowListing listing = FlowListing.of(
+                merge(export("a", ROW, refused, allowed(app("web"), app("db"), 80))), (row, names) -> true);
+
+        assertThat(listing.text()).contains("  BLOCKED BY\n", "00:00  ingress: shop/default-deny\n");
+        assertThat(FlowGraph.of(listing)).startsWith("// History of 1 node").endsWith("""
+                  subgraph "cluster_shop" {
+                    label="shop";
+                    "shop/db" [label="db"];
+                    "shop/web" [label="web"];
+                  }
+                  "a\\"b" -> "shop/db" [label="22/tcp", color=red, fontcolor=red, style=dashed];
+                  "shop/web" -> "shop/db" [label="80/tcp, 5432/tcp"];
+                }
+                """);
+    }
+
+    @Test
     void versionsOfAWorkloadShareALineUntilItIsTooOld() throws IOException {
         NodeExport node = export("a", ROW, allowed(app("web", Map.of("version", "2")), app("db"), 5432));
 
-        assertThat(FlowListing.of(merge(node), row -> true).text())
+        assertThat(FlowListing.of(merge(node), (row, names) -> true).text())
                 .contains("\nshop/web  shop/db      5432/tcp  allowed  2      2027-01-01 00:00\n");
         assertThat(ClusterHistory.merge(List.of(node), Rows.NOW.plusSeconds(1)).rows())
                 .isEmpty();

@@ -7,6 +7,7 @@ import io.fastdp.feature.cli.UsageException;
 import io.fastdp.feature.client.AgentClient;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.PolicyReport;
+import io.fastdp.policy.explain.Verdict;
 import io.fastdp.policy.model.Policy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,14 +22,19 @@ public interface ConnectionHistory {
 
     /** The history that the options of one command have selected. */
     interface Selection {
-        /** Returns empty if there is no history. Without namespaces, it returns the connections of all. Blocks. */
-        Optional<Rows> read(List<String> namespaces);
+        /**
+         * Reads the history, and warns on standard error of those rules of the policies that may not last. Blocks.
+         *
+         * @param namespaces those whose connections are wanted; empty for all
+         * @return empty if there is no history
+         */
+        Optional<Rows> read(List<String> namespaces, List<Policy> policies) throws IOException;
     }
 
     /** Recorded connections. */
     interface Rows {
         /** Has the agent judge them, and returns the result together with its answer about the open connections. */
-        String judge(Agent agent, String answer, boolean isJson) throws IOException;
+        String judge(Agent agent, String answer, Verdict ofAnswer, boolean isJson) throws IOException;
     }
 
     /** Passes encoded rows to {@link #judge} in the agent, and returns the JSON of its report. */
@@ -36,13 +42,14 @@ public interface ConnectionHistory {
         String judge(String encodedRows) throws IOException;
     }
 
-    /** The options that select a history. */
-    List<CommandOption> options();
+    List<CommandOption> checkOptions();
+
+    List<CommandOption> suggestOptions();
 
     /** Reads an export at once, because on standard input it precedes the policies. */
     Selection select(Call call) throws UsageException, IOException;
 
-    /** Returns a manifest of policies that allow the recorded connections of a namespace. Blocks. */
+    /** Returns a manifest of policies that allow the recorded connections of a namespace, and prints its warnings. Blocks. */
     String suggest(Call call, String namespace) throws UsageException, IOException;
 
     /**

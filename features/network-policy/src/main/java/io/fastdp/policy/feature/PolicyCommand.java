@@ -4,7 +4,6 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
-import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.controller.device.NetAdminCapability;
@@ -26,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * {@code fastdp policy}: shows whether network policies allow connections, and why. The exit status is 0 for
@@ -131,18 +131,30 @@ public final class PolicyCommand {
             throw new IOException(name + " has no NetworkPolicy");
         }
         Map<String, List<String>> form = json(options);
-        form.put("policies", List.of(JsonWriter.compact(Map.of("items", file.policies()))));
-        Optional<ConnectionHistory.Rows> recorded = selected.read(file.namespaces());
+        form.putAll(PolicyUpload.encode(file.policies()).orElseThrow(() -> tooLarge(name)));
+        Optional<ConnectionHistory.Rows> recorded = selected.read(
+                file.namespaces(),
+                file.policies().stream()
+                        .map(each -> PolicyUpload.policy(JsonField.root(each)))
+                        .toList());
         if (recorded.isPresent()) {
             form.put("skip-ended", List.of("true"));
         }
         boolean isJson = options.has(Option.JSON);
         HttpReply reply = postCheck(name, form);
-        if (recorded.isEmpty() || !reply.isSuccess()) {
-            return printVerdict(reply, isJson);
+        if (!reply.isSuccess()) {
+            return printError(reply);
         }
-        String joined = recorded.get().judge(rows -> judge(name, form, rows), reply.body(), isJson);
-        return printVerdict(new HttpReply(reply.status(), joined), isJson);
+        String answer = recorded.isEmpty()
+                ? reply.body()
+                : recorded.get()
+                        .judge(rows -> judge(name, form, rows), reply.body(), verdictOf(reply.body(), isJson), isJson);
+        Verdict verdict = verdictOf(answer, isJson);
+        console.out().print(answer);
+        if (recorded.isPresent() && !isJson) {
+            console.out().println("Verdict: " + verdict);
+        }
+        return exitStatus(verdict);
     }
 
     private ConnectionHistory.Call call(Arguments options) throws IOException {
@@ -194,16 +206,27 @@ public final class PolicyCommand {
         if (!reply.isSuccess()) {
             return printError(reply);
         }
+        return print(reply, exitStatus(verdictOf(reply.body(), isJson)));
+    }
+
+    private static Verdict verdictOf(String answer, boolean isJson) throws IOException {
         String verdict = isJson
-                ? JsonField.parse(reply.body().getBytes(StandardCharsets.UTF_8))
+                ? JsonField.parse(answer.getBytes(StandardCharsets.UTF_8))
                         .asLenient(Answer.class)
                         .verdict()
-                : reply.body().replaceFirst("(?s):.*", "");
-        return print(
-                reply,
-                verdict.equals(Verdict.ALLOWED.toString())
-                        ? Console.OK
-                        : verdict.equals(Verdict.BLOCKED.toString()) ? Console.FAILED : UNKNOWN);
+                : answer.replaceFirst("(?s):.*", "");
+        return Stream.of(Verdict.values())
+                .filter(each -> each.toString().equals(verdict))
+                .findFirst()
+                .orElse(Verdict.UNKNOWN);
+    }
+
+    private static int exitStatus(Verdict verdict) {
+        return switch (verdict) {
+            case ALLOWED -> Console.OK;
+            case BLOCKED -> Console.FAILED;
+            case UNKNOWN -> UNKNOWN;
+        };
     }
 
     private int print(HttpReply reply, int status) {

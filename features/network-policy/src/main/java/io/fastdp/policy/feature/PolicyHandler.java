@@ -3,23 +3,16 @@ package io.fastdp.policy.feature;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fastdp.base.concurrent.Futures;
-import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.feature.http.HttpPath;
-import io.fastdp.kubernetes.objects.ObjectList;
 import io.fastdp.policy.explain.DestinationNat;
 import io.fastdp.policy.explain.InvalidQueryException;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.PolicyReport;
-import io.fastdp.policy.model.ClusterPolicy;
-import io.fastdp.policy.model.ClusterPolicyReader;
-import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.Policy;
-import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -65,7 +58,7 @@ public record PolicyHandler(PolicyQueries queries, ConnectionHistory history) {
 
     /** The caller brings the recorded rows, so that this path reveals nothing of the history. */
     private CompletionStage<PolicyReport> check(ApiRequest request) {
-        List<Policy> changed = policies(request.required("policies"));
+        List<Policy> changed = PolicyUpload.decode(request);
         Optional<String> recorded = request.first("recorded");
         if (recorded.isEmpty()) {
             return queries.change(changed, request.isTrue("skip-ended"));
@@ -81,36 +74,6 @@ public record PolicyHandler(PolicyQueries queries, ConnectionHistory history) {
         return request.isTrue("service")
                 ? DestinationNat.DONE
                 : request.isTrue("translated") ? DestinationNat.PENDING : DestinationNat.NONE;
-    }
-
-    /** Parses a list as printed by {@code kubectl get networkpolicies -o json}. */
-    private static List<Policy> policies(String json) {
-        List<Policy> items;
-        try {
-            ObjectList list =
-                    JsonField.parse(json.getBytes(StandardCharsets.UTF_8)).asLenient(ObjectList.class);
-            items = list.itemsAs(JsonField.class).stream()
-                    .map(PolicyHandler::policy)
-                    .toList();
-        } catch (IOException e) {
-            throw new IllegalArgumentException("parameter \"policies\" is not valid JSON: " + e.getMessage(), e);
-        }
-        for (Policy each : items) {
-            if (each.name().name().isEmpty()
-                    || (each instanceof NetworkPolicy && each.name().isClusterScoped())) {
-                throw new IllegalArgumentException("a policy in \"policies\" lacks a name or a namespace");
-            }
-        }
-        if (items.isEmpty()) {
-            throw new IllegalArgumentException("parameter \"policies\" has no \"items\"");
-        }
-        return items;
-    }
-
-    private static Policy policy(JsonField item) {
-        return item.get("kind").value().equals(ClusterPolicy.KIND)
-                ? ClusterPolicyReader.read(item.members())
-                : PolicyReader.read(item.members());
     }
 
     private static ApiResponse render(PolicyReport answer, boolean json) {

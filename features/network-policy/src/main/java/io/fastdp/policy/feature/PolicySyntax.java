@@ -22,7 +22,7 @@ final class PolicySyntax {
     private PolicySyntax() {}
 
     static CommandSyntax of(ConnectionHistory history) {
-        List<CommandOption> check = Stream.concat(Stream.of(NAMESPACE, Option.JSON), history.options().stream())
+        List<CommandOption> check = Stream.concat(Stream.of(NAMESPACE, Option.JSON), history.checkOptions().stream())
                 .toList();
         return new CommandSyntax.Declared(
                 NAME,
@@ -30,7 +30,7 @@ final class PolicySyntax {
                         form("", ALL_PODS, Option.JSON),
                         form("explain SOURCE DESTINATION PORT", THROUGH_SERVICE, Option.JSON),
                         new CommandSyntax.Form("check FILE [% NAMESPACE]", check, true),
-                        new CommandSyntax.Form("suggest NAMESPACE", history.options(), true)));
+                        new CommandSyntax.Form("suggest NAMESPACE", history.suggestOptions(), true)));
     }
 
     static CommandHelp help(ConnectionHistory history) {
@@ -42,9 +42,9 @@ final class PolicySyntax {
                 .subcommand("explain", "Show whether the policies allow a connection, and why.")
                 .subcommand("check", """
                             Show which connections on this node would be blocked if you applied the policies in a
-                            file.""")
+                            file, and warn of rules that may not last.""")
                 .subcommand("suggest", """
-                            Print NetworkPolicy objects that allow a namespace's recorded connections and nothing else.""")
+                            Print NetworkPolicy objects that allow a namespace's recorded connections and deny the rest.""")
                 .text(
                         "If the agents run with `--flows`, `check` also judges the history of all nodes, which `suggest` needs.")
                 .argument(

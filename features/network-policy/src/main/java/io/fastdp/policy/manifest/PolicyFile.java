@@ -8,6 +8,7 @@ import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.policy.manifest.ManifestParser.Document;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.ClusterPolicyReader;
+import io.fastdp.policy.model.IpBlock;
 import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -190,8 +191,19 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
 
         private Map<String, Object> policy(Map<?, ?> object, String name, String of, int line) throws IOException {
             Map<String, Object> policy = new LinkedHashMap<>();
-            policy.put("metadata", Map.of("name", name, "namespace", of));
             JsonField whole = JsonField.root(tree(object, "", line, 0));
+            JsonField forwarded = whole.get("metadata").get("annotations").get(IpBlock.FORWARDED);
+            policy.put(
+                    "metadata",
+                    forwarded.isString()
+                            ? Map.of(
+                                    "name",
+                                    name,
+                                    "namespace",
+                                    of,
+                                    "annotations",
+                                    Map.of(IpBlock.FORWARDED, forwarded.string()))
+                            : Map.of("name", name, "namespace", of));
             policy.put("spec", whole.has("spec") ? whole.get("spec").value() : Map.of());
             try {
                 // The agent reports the reader's errors itself, together with their effect on connections.

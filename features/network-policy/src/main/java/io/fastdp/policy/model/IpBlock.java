@@ -9,10 +9,19 @@ import java.util.List;
  *
  * @param network the allowed addresses; host bits are ignored
  * @param except networks to exclude from it
+ * @param includesForwarded whether it also matches the clients that a node in it forwards and masquerades, and not only
+ *     that node's own connections
  */
-public record IpBlock(IpPrefix network, List<IpPrefix> except) implements PolicyPeer {
+public record IpBlock(IpPrefix network, List<IpPrefix> except, boolean includesForwarded) implements PolicyPeer {
+    /** The annotation of a NetworkPolicy that sets {@link #includesForwarded} for all its blocks. */
+    public static final String FORWARDED = "fastdp.io/allow-forwarded";
+
     public IpBlock {
         except = List.copyOf(except);
+    }
+
+    public IpBlock(IpPrefix network, List<IpPrefix> except) {
+        this(network, except, false);
     }
 
     public boolean contains(InetAddress address) {

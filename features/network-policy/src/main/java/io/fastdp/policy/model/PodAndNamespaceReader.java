@@ -36,7 +36,7 @@ public final class PodAndNamespaceReader {
 
     private PodAndNamespaceReader() {}
 
-    private static String annotation(String name) {
+    static String annotation(String name) {
         return "metadata.annotations." + name.replace(".", "\\.");
     }
 

@@ -38,17 +38,22 @@ public final class PolicyReader {
             ". Until this is corrected the policy isolates all pods of its namespace, and its rules allow nothing";
     private static final String CLOSED = ". The rule allows nothing until this is corrected";
 
+    /** The paths of the fields that are read, besides name, namespace and uid. */
+    public static final List<String> FIELDS = List.of("spec", PodAndNamespaceReader.annotation(IpBlock.FORWARDED));
+
     private final NamespacedName name;
+    private final boolean allowsForwarded;
     private final List<PolicyError> problems = new ArrayList<>();
 
-    private PolicyReader(NamespacedName name) {
-        this.name = name;
+    private PolicyReader(ObjectMeta metadata) {
+        name = PodAndNamespaceReader.name(metadata);
+        allowsForwarded = Boolean.parseBoolean(metadata.annotations().get(IpBlock.FORWARDED));
     }
 
     /** Never fails: errors are in {@link NetworkPolicy#problems}. */
     public static NetworkPolicy read(Map<String, Object> object) {
         JsonField root = JsonField.root(object);
-        return new PolicyReader(PodAndNamespaceReader.name(ObjectMeta.of(root))).policy(root.get("spec"));
+        return new PolicyReader(ObjectMeta.of(root)).policy(root.get("spec"));
     }
 
     private NetworkPolicy policy(JsonField spec) {
@@ -147,10 +152,10 @@ public final class PolicyReader {
                 : new PodSelector(selector(namespaces), labels);
     }
 
-    private static IpBlock block(JsonField block) {
+    private IpBlock block(JsonField block) {
         block.rejectUnknown(Set.of("cidr", "except"));
         List<IpPrefix> except = block.get("except").listOrEmpty(PolicyReader::prefix);
-        return new IpBlock(prefix(block.get("cidr")), except);
+        return new IpBlock(prefix(block.get("cidr")), except, allowsForwarded);
     }
 
     static IpPrefix prefix(JsonField text) {

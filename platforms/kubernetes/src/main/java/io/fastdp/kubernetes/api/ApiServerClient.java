@@ -211,7 +211,7 @@ public final class ApiServerClient {
         return names;
     }
 
-    /** The metadata, ports and phase of a pod, never from the server's cache; empty if there is no such pod. */
+    /** The metadata, containers and phase of a pod, never from the server's cache; empty if there is no such pod. */
     public Optional<PodObject> pod(String namespace, String name) throws ApiException {
         String path = NAMESPACES + encoded(namespace) + "/pods/" + encoded(name);
         return find(
@@ -222,9 +222,8 @@ public final class ApiServerClient {
                         "metadata.labels",
                         "metadata.annotations",
                         "metadata.ownerReferences",
-                        "spec.containers.ports",
-                        "spec.initContainers.ports",
-                        "spec.initContainers.restartPolicy",
+                        "spec.containers",
+                        "spec.initContainers",
                         "status.phase"),
                 PodObject.class);
     }

@@ -2,10 +2,12 @@ package io.fastdp.tests.bench.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
@@ -21,24 +23,33 @@ class FlowCostBench {
     @ParameterizedTest
     @ValueSource(strings = {"--ebpf=false", AgentNetworks.EBPF})
     void withAndWithoutTheFlag(String cache) throws IOException {
+        compare(cache, (one, two, flags) -> AgentNetworks.kernel(one, two, ObjectArrays.concat(cache, flags)));
+    }
+
+    /** Builds a network between two nodes, whose agents get these further flags. */
+    interface Network {
+        Ends between(Node one, Node two, String... flags);
+    }
+
+    static void compare(String variant, Network network) throws IOException {
         try (Lab lab = Lab.open();
                 Traffic traffic = new Traffic(lab.directory("traffic"))) {
-            Ends without = AgentNetworks.kernel(lab.node(1), lab.node(2), cache);
-            Ends with = AgentNetworks.kernel(lab.node(3), lab.node(4), cache, "--flows");
-            Ends control = AgentNetworks.kernel(lab.node(5), lab.node(6), cache);
+            Ends without = network.between(lab.node(1), lab.node(2));
+            Ends with = network.between(lab.node(3), lab.node(4), "--flows");
+            Ends control = network.between(lab.node(5), lab.node(6));
             record(
-                    "--flows " + cache + ": connection of one request",
+                    "--flows " + variant + ": connection of one request",
                     traffic::oneRequestMicros,
                     with,
                     without,
                     Optional.of(Goal.atMost(105)));
             record(
-                    "--flows " + cache + ": round trip",
+                    "--flows " + variant + ": round trip",
                     traffic::roundTripMicros,
                     with,
                     without,
                     Optional.of(Goal.atMost(103)));
-            record("control " + cache + ": round trip", traffic::roundTripMicros, control, without, Optional.empty());
+            record("control " + variant + ": round trip", traffic::roundTripMicros, control, without, Optional.empty());
 
             assertThat(lab.node(3).fastdp("flows", "--local").output())
                     .contains("tcp")

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Pastes the guide to a default denial into a real cluster, whose application has five workloads and a CronJob. */
+/** Pastes the guide to a default denial into a real cluster with a password, whose application has five workloads and a CronJob. */
 @AnyConfiguration(repeatedInMain = false)
 @Thorough
 @Needs({Need.KUBERNETES, Need.IMAGE, Need.COREDNS})
@@ -82,16 +82,16 @@ class RealKubernetesDefaultDenialIT {
                         == APPS.size());
         useApplication();
 
-        String output = guide.from("Look").blocks().stream()
+        String output = guide.from("Look").before("Add a workload").blocks().stream()
                 .map(block -> terminal.paste(block.commands()))
                 .collect(Collectors.joining());
 
         System.out.print(output + terminal.paste("cat shop.yaml"));
         assertThat(output)
                 .containsPattern("shop/backup +shop/db +8080/tcp +allowed")
-                .contains("History of 2 nodes")
+                .contains("History of 2 nodes", "Verdict for the cluster: allowed")
                 .containsOnlyOnce("allowed: all 9 flows in the history")
-                .doesNotContain("unknown", "No answer");
+                .doesNotContain("unknown", "No answer", "warning");
         Map<String, TestPod> pods = Maps.toMap(APPS, app -> kubernetes.pod("shop", podOf(app)));
         Await.until(
                 "the policies",
@@ -114,11 +114,51 @@ class RealKubernetesDefaultDenialIT {
             }
         }
         assertThat(terminal.paste("kubectl fastdp flows --workload web --outcome blocked"))
-                .containsPattern("shop/web +shop/db +8080/tcp +blocked");
+                .containsPattern("shop/web +shop/db +8080/tcp +blocked .* egress: shop/allow-web, shop/default-deny");
         assertThat(
                         terminal.paste(
                                 "sed 's/- podSelector: .*backup.*/- podSelector: {matchLabels: {app: typo}}/' shop.yaml | kubectl fastdp policy check - || echo status $?"))
-                .contains("shop/backup to shop/db, port 8080/tcp", "status 1");
+                .contains("shop/backup to shop/db, port 8080/tcp", "Verdict for the cluster: blocked\nstatus 1");
+        addWorkload(guide.from("Add a workload").before("How rules are chosen"));
+        assertThat(pods.get("web")
+                        .run(
+                                "timeout",
+                                "1",
+                                "bash",
+                                "-c",
+                                ": >/dev/tcp/" + pods.get("db").address() + "/8080")
+                        .succeeded())
+                .isFalse();
+    }
+
+    /** The first round allows DNS, and the second one the call that follows the lookup. */
+    private void addWorkload(Page section) throws IOException {
+        kubernetes.apply(WORKLOAD.formatted("reports", "10.96.0.29", "Deployment", 2));
+        kubernetes.await("condition=Available", "deployment", "--all", "--all-namespaces");
+        String attempt =
+                "kubectl exec -n shop deploy/reports -- busybox timeout 3 busybox sh -c '%s' >/dev/null 2>&1 && echo works || echo fails"
+                        .formatted(call("db"));
+        for (String port : List.of("53/udp", "8080/tcp")) {
+            Await.until("a refusal at " + port, Lab.COMMAND_LIMIT, kubernetes::logs, () -> {
+                assertThat(terminal.paste(attempt)).contains("fails");
+                return terminal.paste("kubectl fastdp flows --workload reports --outcome blocked")
+                        .contains(port);
+            });
+            String output = section.blocks().stream()
+                    .map(block -> terminal.paste(block.commands()))
+                    .collect(Collectors.joining());
+            System.out.print(output);
+            assertThat(output).containsPattern("now allowed: shop/reports to .*, port " + port);
+        }
+        Await.until(
+                "the new rules",
+                Lab.COMMAND_LIMIT,
+                kubernetes::logs,
+                () -> terminal.paste(attempt).contains("works"));
+        assertThat(terminal.paste("""
+                kubectl fastdp flows -n shop --follow --port 8080 >followed & follower=$!
+                for i in $(seq 60); do ! grep -q shop/reports followed || break; %s; sleep 1; done
+                kill $follower; cat followed""".formatted(attempt))).containsPattern("shop/reports +shop/db +8080/tcp +allowed");
     }
 
     private void startApplication() throws IOException {
@@ -129,7 +169,7 @@ class RealKubernetesDefaultDenialIT {
                 new ClusterConditions().images(OciImage.archive(), dns, BusyboxImage.create(lab.directory("busybox"))));
         terminal = kubernetes.workstation();
         terminal.paste("PATH=$PWD/deploy:$PATH; cd " + lab.directory("desk"));
-        kubernetes.apply(RealKubernetes.manifest());
+        kubernetes.apply(RealKubernetes.manifest("{name: WEAVE_PASSWORD, value: a-password-for-this-test}"));
         kubernetes.kubectl("create", "namespace", "shop");
         kubernetes.apply("---\n" + DNS
                 + APPS.stream()

@@ -106,7 +106,8 @@ class FlowHistoryIT {
                                 Files.writeString(file, suggestion).toString(),
                                 history)
                         .output())
-                .contains("allowed: all " + flows.expected().size() + " flows in the history");
+                .contains("allowed: all " + flows.expected().size() + " flows in the history")
+                .endsWith("Verdict: allowed\n");
         CommandResult check = node.fastdp(
                 "policy", "check", Files.writeString(file, PORT_BY_NAME).toString(), history);
         assertThat(check.status()).isOne();

@@ -12,7 +12,7 @@ import java.util.Arrays;
 
 /** What a program in a pod does to reach a server by name. The calling thread must be in the pod's network namespace. */
 public final class PodSockets {
-    static final int TIMEOUT_MILLIS = (int) Lab.COMMAND_LIMIT.toMillis();
+    public static final int TIMEOUT_MILLIS = (int) Lab.COMMAND_LIMIT.toMillis();
 
     private PodSockets() {}
 

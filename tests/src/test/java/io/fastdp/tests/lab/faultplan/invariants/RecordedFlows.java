@@ -1,6 +1,7 @@
 package io.fastdp.tests.lab.faultplan.invariants;
 
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Table;
 import io.fastdp.tests.lab.faultplan.cluster.Container;
@@ -37,9 +38,20 @@ record RecordedFlows(FaultCluster cluster) implements Invariant {
                 }
             }
         }
+        // Neither node may count the probes of a trace.
+        all.stream()
+                .findFirst()
+                .ifPresent(from -> from.host()
+                        .node()
+                        .fastdp(
+                                "trace",
+                                from.address(),
+                                Iterables.getLast(all).address(),
+                                "udp",
+                                String.valueOf(port)));
         for (Host host : expected.rowKeySet()) {
             Map<String, Long> listed =
-                    Maps.filterKeys(ListedFlows.of(host.node(), "--local"), row -> row.contains(" " + port + "/tcp"));
+                    Maps.filterKeys(ListedFlows.of(host.node(), "--local"), row -> row.contains(" " + port + "/"));
             found.expect(
                     listed.equals(expected.row(host)),
                     Violation.Kind.FLOW_HISTORY,

@@ -1,4 +1,4 @@
-package io.fastdp.flows.report;
+package io.fastdp.flows.check;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,6 +13,14 @@ import io.fastdp.base.text.Plural;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.flows.history.RecordedFlow;
+import io.fastdp.flows.report.Cluster;
+import io.fastdp.flows.report.ClusterHistory;
+import io.fastdp.flows.report.Coverage;
+import io.fastdp.flows.report.FlowListing;
+import io.fastdp.flows.report.MasqueradedPorts;
+import io.fastdp.flows.workload.EndNames;
+import io.fastdp.flows.workload.WorkloadCatalog;
 import io.fastdp.policy.explain.TextPage;
 import io.fastdp.policy.explain.Verdict;
 import io.fastdp.policy.model.PolicyType;
@@ -28,8 +36,10 @@ import java.util.Map;
  *
  * @param flows the number of flows that were judged
  * @param undecided the number of connections with an unknown end, which would be blocked unless a rule selects that end
+ * @param ended the number of flows that were not judged, because their pod had no owner and has ended for good
  */
-public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, long undecided) implements JsonRecord {
+public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, long undecided, int ended)
+        implements JsonRecord {
     private static final int SHOWN = 40;
 
     public record Blocked(FlowListing.Line flow, PolicyType direction, String reason) implements JsonRecord {}
@@ -40,17 +50,33 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
     }
 
     /** Judges the allowed flows of the workloads in these namespaces, or in all if the list is empty. Blocks. */
-    public static HistoryCheck of(ClusterHistory history, List<String> namespaces, Agent agent) throws IOException {
-        // Skip an outside client's row if only the node that forwarded it has counted it. That node has masqueraded the
-        // client, so the receiver's node has a row with the source that the policies see.
-        List<FlowRow> rows = history.rows().stream()
-                .filter(row -> !row.isBlocked()
-                        && (row.seenBy() != FlowRow.SeenBy.SENDER
-                                || row.flow().source().isWorkload()))
-                .filter(row -> row.flow()
-                        .hasEnd(end ->
-                                end.isWorkload() && (namespaces.isEmpty() || namespaces.contains(end.namespace()))))
-                .toList();
+    public static HistoryCheck of(
+            ClusterHistory history, WorkloadCatalog catalog, Cluster cluster, List<String> namespaces, Agent agent)
+            throws IOException {
+        EndNames names = history.names();
+        List<FlowRow> allowed =
+                history.rows().stream().filter(row -> !row.isBlocked()).toList();
+        MasqueradedPorts masqueraded = new MasqueradedPorts(allowed, catalog, cluster);
+        List<FlowRow> rows = new ArrayList<>();
+        List<FlowRow> ended = new ArrayList<>();
+        for (FlowRow row : allowed) {
+            RecordedFlow flow = row.flow();
+            // Skip an outside client's row if only the node that forwarded it has counted it. That node has masqueraded
+            // the
+            // client, so the receiver's node has a row with the source that the policies see.
+            if ((row.seenBy() == FlowRow.SeenBy.SENDER && !flow.source().isWorkload())
+                    || !flow.hasEnd(end ->
+                            end.isWorkload() && (namespaces.isEmpty() || namespaces.contains(end.namespace())))) {
+                continue;
+            }
+            FlowRow upcoming = new FlowRow(
+                    new RecordedFlow(
+                            catalog.successor(flow.source()), catalog.successor(flow.destination()), flow.port()),
+                    false,
+                    masqueraded.contains(flow) ? FlowRow.SeenBy.SENDER : FlowRow.SeenBy.BOTH,
+                    row.tally());
+            (flow.hasEnd(end -> catalog.of(end).filter(catalog::isOneOff).isPresent()) ? ended : rows).add(upcoming);
+        }
         var header = new NodeHistory.Header(
                 history.coverage().from(), history.coverage().until(), history.networks(), Map.of());
         ListMultimap<Map.Entry<PolicyType, String>, FlowRow> byReason = ArrayListMultimap.create();
@@ -68,25 +94,39 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
         }
         List<Blocked> blocked = new ArrayList<>();
         byReason.asMap()
-                .forEach((why, all) -> FlowListing.lines(all.stream())
+                .forEach((why, all) -> FlowListing.lines(all.stream(), names)
                         .forEach(line -> blocked.add(new Blocked(line, why.getKey(), why.getValue()))));
         blocked.sort(Comparator.comparing(Blocked::flow, FlowListing.Line.ORDER));
         return new HistoryCheck(
-                history.coverage(), FlowListing.lines(rows.stream()).size(), blocked, undecided);
+                history.coverage(),
+                FlowListing.lines(rows.stream(), names).size(),
+                blocked,
+                undecided,
+                FlowListing.lines(ended.stream(), names).size());
+    }
+
+    /** The verdict is unknown if nothing would be blocked, but a node has not answered. */
+    private Verdict verdict() {
+        if (!blocked.isEmpty()) {
+            return Verdict.BLOCKED;
+        }
+        return coverage.missing().isEmpty() ? Verdict.ALLOWED : Verdict.UNKNOWN;
     }
 
     /**
-     * Combines this result with the one for the open connections. If the history has blocked flows, its text comes
-     * first, because the first word of the output is the verdict.
+     * Combines this result with the one for the open connections. The text with the worse verdict comes first, because
+     * the first word of the output is the verdict.
      */
-    public String joinedWith(String present, boolean isJson) throws IOException {
+    public String joinedWith(String present, Verdict ofPresent, boolean isJson) throws IOException {
+        boolean isWorse =
+                verdict() == Verdict.BLOCKED || (verdict() == Verdict.UNKNOWN && ofPresent == Verdict.ALLOWED);
         if (!isJson) {
-            return blocked.isEmpty() ? present + text() : text() + present;
+            return isWorse ? text() + present : present + text();
         }
         Map<String, Object> all =
                 new LinkedHashMap<>(JsonField.parse(present.getBytes(UTF_8)).members());
-        if (!blocked.isEmpty()) {
-            all.put("verdict", Verdict.BLOCKED.toString());
+        if (isWorse) {
+            all.put("verdict", verdict().toString());
         }
         all.put("history", this);
         return JsonWriter.compact(all) + "\n";
@@ -94,10 +134,9 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
 
     private String text() {
         TextPage page = new TextPage()
-                .line((blocked.isEmpty()
-                                ? Verdict.ALLOWED + ": all "
-                                : Verdict.BLOCKED + ": " + blocked.size() + " of ")
-                        + Plural.of(flows, "flow") + " in the history");
+                .line(verdict() + ": " + (blocked.isEmpty() ? "all " : blocked.size() + " of ")
+                        + Plural.of(flows, "flow") + " in the history"
+                        + (verdict() == Verdict.UNKNOWN ? " would pass, but it lacks some nodes" : ""));
         for (Blocked each : Iterables.limit(blocked, SHOWN)) {
             FlowListing.Line flow = each.flow();
             page.line(
@@ -113,6 +152,10 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
         if (undecided > 0) {
             page.line("Not judged: " + Plural.of(undecided, "connection")
                     + " with an unknown end ('fastdp flows' lists them).");
+        }
+        if (ended > 0) {
+            page.line("Not judged: " + Plural.of(ended, "flow")
+                    + " of pods without an owner that have ended and did not recur.");
         }
         return coverage.describe(page).toString();
     }

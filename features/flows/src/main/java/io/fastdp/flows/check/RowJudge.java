@@ -1,0 +1,71 @@
+package io.fastdp.flows.check;
+
+import com.google.common.collect.Lists;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.flows.history.FlowEvaluator;
+import io.fastdp.flows.history.FlowRow;
+import io.fastdp.flows.history.NodeHistory;
+import io.fastdp.policy.ConnectionVerdict;
+import io.fastdp.policy.PolicyEvaluator;
+import io.fastdp.policy.explain.PolicyQueries;
+import io.fastdp.policy.model.Policy;
+import io.fastdp.policy.model.PolicyType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the recorded flows that the present policies allow and new ones would block. A row from a node that is marked
+ * {@code SENDER} stands for clients that this node has forwarded. It runs in the agent. Stateless.
+ */
+public final class RowJudge {
+    /** The largest number of rows in one request. */
+    static final int BATCH = 500;
+
+    /** The limit of a decompressed request, which any local user may send. It suffices for {@link #BATCH} rows. */
+    public static final int MAX_INFLATED_BYTES = 4 << 20;
+
+    /**
+     * The number of rows that the policies' thread evaluates at a time. It is small, because new pods wait for that
+     * thread.
+     */
+    private static final int SLICE = 100;
+
+    /** The index of a row that would be blocked, and the reason. */
+    public record Cut(int row, PolicyType direction, String reason) implements JsonRecord {}
+
+    public record Cuts(List<Cut> cuts) implements JsonRecord {}
+
+    private RowJudge() {}
+
+    public static CompletionStage<Cuts> judge(
+            PolicyQueries queries, List<? extends Policy> changed, NodeHistory recorded) {
+        CompletionStage<List<Cut>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (List<Integer> slice : Lists.partition(
+                IntStream.range(0, recorded.rows().size()).boxed().toList(), SLICE)) {
+            all = all.thenCompose(cuts -> queries.ask(now -> {
+                PolicyEvaluator then = now.with(changed);
+                slice.forEach(index -> judge(recorded, index, now, then).ifPresent(cuts::add));
+                return cuts;
+            }));
+        }
+        return all.thenApply(Cuts::new);
+    }
+
+    static Optional<Cut> judge(NodeHistory recorded, int index, PolicyEvaluator now, PolicyEvaluator then) {
+        FlowRow row = recorded.rows().get(index);
+        var evaluator = new FlowEvaluator(recorded.header().networks());
+        Function<PolicyEvaluator, ConnectionVerdict> verdict =
+                policies -> evaluator.evaluate(row.flow(), row.seenBy() == FlowRow.SeenBy.SENDER, policies);
+        ConnectionVerdict after = verdict.apply(then);
+        if (after.allowed() || !verdict.apply(now).allowed()) {
+            return Optional.empty();
+        }
+        ConnectionVerdict.Side side = after.egress().reason().allowed() ? after.ingress() : after.egress();
+        return Optional.of(new Cut(index, side.type(), side.refusal()));
+    }
+}
