@@ -97,7 +97,7 @@ class CommandCatalogTest {
                 "ip l | lookup list",
                 "launch 192.0.2.1 --pass | --password-file --password",
                 "events --f | --follow",
-                "policy check file - | --all --json --service -n --namespace --since --history --help",
+                "policy check file - | --all --json --service -n --namespace --since --history --api-servers --add --exclude --help",
                 "policy check _ | ''",
                 "bundle _ | ''"
             })

@@ -16,10 +16,15 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.zip.DeflaterInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,7 +67,18 @@ class PolicyHandlerTest {
     }
 
     private String check(String policies) {
-        String form = "policies=" + URLEncoder.encode(policies, StandardCharsets.UTF_8);
+        return check("policies", policies);
+    }
+
+    private String checkPacked(String lines) throws IOException {
+        try (InputStream packed =
+                new DeflaterInputStream(new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)))) {
+            return check("packed-policies", Base64.getUrlEncoder().encodeToString(packed.readAllBytes()));
+        }
+    }
+
+    private String check(String parameter, String policies) {
+        String form = parameter + "=" + URLEncoder.encode(policies, StandardCharsets.UTF_8);
         return ask(
                 ListenerRole.CONTROL,
                 "POST /policy/check HTTP/1.0\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: "
@@ -76,6 +92,18 @@ class PolicyHandlerTest {
                 .contains("content-type: application/json\r\n", "{\"verdict\":\"allowed\"", "\"port\":\"5432/tcp\"");
         assertThat(check("{\"items\":[{\"metadata\":{\"namespace\":\"shop\",\"name\":\"a\"},\"spec\":{}}]}"))
                 .contains("allowed: pods in shop have no connections");
+    }
+
+    @Test
+    void packedPoliciesAreUnpackedUpToALimit() throws IOException {
+        String line = "{\"metadata\":{\"namespace\":\"%s\",\"name\":\"a\"},\"spec\":{}}";
+
+        assertThat(checkPacked(line.formatted("bank") + "\n" + line.formatted("shop")))
+                .contains("pods in bank, shop have");
+        assertThat(checkPacked((line + "\n").repeat(200_000)))
+                .startsWith("HTTP/1.1 400 ")
+                .contains("too large");
+        assertThat(check("packed-policies", "AAAA")).startsWith("HTTP/1.1 400 ");
     }
 
     @Test

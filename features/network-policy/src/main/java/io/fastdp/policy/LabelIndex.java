@@ -90,10 +90,16 @@ final class LabelIndex<T> {
         return List.of();
     }
 
+    /** Like {@link #candidates(ActivePod)}, for entries that select pods only by their own labels. */
+    List<T> candidates(Map<String, String> labels) {
+        List<T> found = new ArrayList<>(byTrait.getOrDefault(Trait.NONE, Set.of()));
+        labels.forEach((key, value) -> find(Trait.Kind.LABEL, key, value, found));
+        return found;
+    }
+
     /** All entries that may match the pod, and some that do not. */
     Collection<T> candidates(ActivePod member) {
-        List<T> found = new ArrayList<>(byTrait.getOrDefault(Trait.NONE, Set.of()));
-        member.pod().labels().forEach((key, value) -> find(Trait.Kind.LABEL, key, value, found));
+        List<T> found = candidates(member.pod().labels());
         member.namespace()
                 .map(Namespace::labels)
                 .orElse(Map.of())

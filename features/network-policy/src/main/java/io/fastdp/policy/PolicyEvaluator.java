@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import com.google.common.collect.Multimaps;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.policy.ConnectionVerdict.Miss;
 import io.fastdp.policy.ConnectionVerdict.Reason;
@@ -11,6 +12,7 @@ import io.fastdp.policy.model.ClusterRule;
 import io.fastdp.policy.model.ClusterRule.Action;
 import io.fastdp.policy.model.DomainName;
 import io.fastdp.policy.model.IpBlock;
+import io.fastdp.policy.model.LabelSelector;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.NodeSelector;
@@ -51,6 +53,9 @@ public final class PolicyEvaluator {
 
     /** The patterns that match the name of a recorded connection's destination. */
     private final List<DomainName> recordedNames;
+
+    /** The positions of each namespace's policies by the labels of their subjects. It is filled on demand. */
+    private final Map<String, LabelIndex<Integer>> subjects = new HashMap<>();
 
     /**
      * The inputs besides the cluster's pods, namespaces and policies.
@@ -152,13 +157,36 @@ public final class PolicyEvaluator {
      */
     public PolicyEvaluator among(List<Pod> pods, Optional<String> domainName) {
         Map<String, List<NetworkPolicy>> theirs = new HashMap<>();
-        pods.forEach(pod -> theirs.computeIfAbsent(pod.name().namespace(), this::policies));
+        Multimaps.index(pods, pod -> pod.name().namespace())
+                .asMap()
+                .forEach((namespace, all) -> theirs.put(namespace, candidates(namespace, all)));
         return new PolicyEvaluator(
                 cluster.withOnly(pods),
                 scope,
                 theirs,
                 clusterPolicies,
                 domainName.map(DomainName::matching).orElse(List.of()));
+    }
+
+    /** The policies of a namespace that may select any of these pods, in their usual order. */
+    private List<NetworkPolicy> candidates(String namespace, Collection<Pod> pods) {
+        List<NetworkPolicy> all = policies(namespace);
+        LabelIndex<Integer> index = subjects.computeIfAbsent(namespace, any -> {
+            LabelIndex<Integer> built = new LabelIndex<>();
+            for (int i = 0; i < all.size(); i++) {
+                built.add(
+                        new PodSetDefinition.Selected(List.of(new PodSelector(
+                                LabelSelector.EVERYTHING, all.get(i).subjects()))),
+                        i);
+            }
+            return built;
+        });
+        return pods.stream()
+                .flatMap(pod -> index.candidates(pod.labels()).stream())
+                .distinct()
+                .sorted()
+                .map(all::get)
+                .toList();
     }
 
     /** An evaluator that assumes these additional policies; one with an existing name replaces that policy. */

@@ -10,6 +10,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,19 @@ class PolicyCommandTest {
                         "fastdp: skipped objects that are not a NetworkPolicy: Service web",
                         "fastdp: the flow history was not used: the agent's report is unavailable: 404 page not found");
         assertThat(agent.forms().get(0)).contains("\"name\":\"a\"", "\"namespace\":\"shop\"");
+    }
+
+    @Test
+    void manyPoliciesAreSentPacked() {
+        agent.on("POST /policy/check", 200, "allowed: all\n");
+        String many = IntStream.range(0, 2000)
+                .mapToObj(
+                        "---\n{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: a%d}, spec: {podSelector: {}}}\n"
+                                ::formatted)
+                .collect(Collectors.joining());
+
+        assertThat(run(many, "check", "-")).isZero();
+        assertThat(agent.forms().get(0)).contains("packed-policies").hasSizeLessThan(20_000);
     }
 
     @Test

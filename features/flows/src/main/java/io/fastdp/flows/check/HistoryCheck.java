@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Lists;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
@@ -27,9 +26,11 @@ import io.fastdp.policy.model.PolicyType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The recorded flows that changed policies would block, as {@code fastdp policy check} reports them. Immutable.
@@ -41,6 +42,12 @@ import java.util.Map;
 public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, long undecided, int ended)
         implements JsonRecord {
     private static final int SHOWN = 40;
+
+    /** The limit of a request's rows before compression. Even if they do not compress, the policies still fit beside them. */
+    private static final int BATCH_BYTES = 400 << 10;
+
+    /** The encoded size of a row. The fixed parts of an end's JSON compress to less than that. */
+    private static final int ROW_BYTES = 25;
 
     public record Blocked(FlowListing.Line flow, PolicyType direction, String reason) implements JsonRecord {}
 
@@ -81,7 +88,7 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
                 history.coverage().from(), history.coverage().until(), history.networks(), Map.of());
         ListMultimap<Map.Entry<PolicyType, String>, FlowRow> byReason = ArrayListMultimap.create();
         long undecided = 0;
-        for (List<FlowRow> batch : Lists.partition(rows, RowJudge.BATCH)) {
+        for (List<FlowRow> batch : batches(rows)) {
             for (RowJudge.Cut cut :
                     agent.judge(new NodeHistory(header, List.of(), batch)).cuts()) {
                 FlowRow row = batch.get(cut.row());
@@ -103,6 +110,26 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
                 blocked,
                 undecided,
                 FlowListing.lines(ended.stream(), names).size());
+    }
+
+    /** Splits the rows into few requests, because the agent parses all policies for each. */
+    private static List<List<FlowRow>> batches(List<FlowRow> rows) {
+        List<List<FlowRow>> batches = new ArrayList<>();
+        Set<FlowEnd> ends = new HashSet<>();
+        int size = BATCH_BYTES;
+        for (FlowRow row : rows) {
+            if (size >= BATCH_BYTES) {
+                batches.add(new ArrayList<>());
+                ends.clear();
+                size = 0;
+            }
+            Iterables.getLast(batches).add(row);
+            size += ROW_BYTES;
+            for (FlowEnd end : List.of(row.flow().source(), row.flow().destination())) {
+                size += ends.add(end) ? ROW_BYTES + end.size() : 0;
+            }
+        }
+        return batches;
     }
 
     /** The verdict is unknown if nothing would be blocked, but a node has not answered. */

@@ -23,17 +23,14 @@ import java.util.stream.IntStream;
  * {@code SENDER} stands for clients that this node has forwarded. It runs in the agent. Stateless.
  */
 public final class RowJudge {
-    /** The largest number of rows in one request. */
-    static final int BATCH = 500;
-
-    /** The limit of a decompressed request, which any local user may send. It suffices for {@link #BATCH} rows. */
+    /** The limit of a decompressed request, which any local user may send. */
     public static final int MAX_INFLATED_BYTES = 4 << 20;
 
     /**
      * The number of rows that the policies' thread evaluates at a time. It is small, because new pods wait for that
      * thread.
      */
-    private static final int SLICE = 100;
+    private static final int SLICE = 500;
 
     /** The index of a row that would be blocked, and the reason. */
     public record Cut(int row, PolicyType direction, String reason) implements JsonRecord {}

@@ -77,9 +77,10 @@ record Owner(String namespace, String kind, String name, Map<String, String> ide
     /** The name with its kind, such as {@code statefulset/db}. */
     String qualifiedName() {
         return switch (kind) {
-            case "", UNKNOWN -> "pod";
-            case "Pod" -> "child";
-            default -> Ascii.toLowerCase(kind);
-        } + "/" + name;
+                    case "", UNKNOWN -> "pod";
+                    case "Pod" -> "child";
+                    default -> Ascii.toLowerCase(kind);
+                }
+                + "/" + name;
     }
 }

@@ -1,11 +1,11 @@
 package io.fastdp.flows.workload;
 
-import java.util.ArrayList;
-import com.google.common.base.Splitter;
-import java.util.List;
 import com.google.common.base.Ascii;
+import com.google.common.base.Splitter;
 import io.fastdp.flows.history.FlowEnd;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,8 +26,8 @@ public final class VolatileLabels {
             "v?\\d+\\.\\d.*|(?=.*\\d)(?=.*[a-f])[0-9a-f]{7,}" + "|.*(\\d{8}|\\d{4}-\\d\\d-\\d\\d|[0-9a-f]{12}).*");
 
     /** A counter, a random suffix or a template hash of Kubernetes, or another random string. */
-    private static final Pattern GENERATED_PART =
-            Pattern.compile("\\d{4,}|[bcdfghjklmnpqrstvwxz2456789]{5}|[bcdfghjklmnpqrstvwxz2456789]{8,10}|(?=(.*\\d[a-z]){2})[a-z0-9]{7,}");
+    private static final Pattern GENERATED_PART = Pattern.compile(
+            "\\d{4,}|[bcdfghjklmnpqrstvwxz2456789]{5}|[bcdfghjklmnpqrstvwxz2456789]{8,10}|(?=(.*\\d[a-z]){2})[a-z0-9]{7,}");
 
     private static final Pattern WORD_BOUNDARY = Pattern.compile("[._]|(?<=[a-z])(?=[A-Z])");
 

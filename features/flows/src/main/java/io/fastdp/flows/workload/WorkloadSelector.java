@@ -81,8 +81,9 @@ public record WorkloadSelector(String namespace, LabelSelector labels, List<Work
         Owner.NAME_KEYS.stream().filter(own::containsKey).findFirst().ifPresent(key -> chosen.put(key, own.get(key)));
         if (chosen.isEmpty() || workload.current().get(0).isRun()) {
             String name = "-" + workload.name() + "-";
+            Set<String> named = Set.copyOf(chosen.values());
             chosen.putAll(Maps.filterValues(
-                    own, value -> !chosen.containsValue(value) && name.contains("-" + value.replace('_', '-') + "-")));
+                    own, value -> !named.contains(value) && name.contains("-" + value.replace('_', '-') + "-")));
         }
         chosen.putAll(chosen.isEmpty() ? own : Maps.filterKeys(own, Owner.PART_KEYS::contains));
         return chosen;

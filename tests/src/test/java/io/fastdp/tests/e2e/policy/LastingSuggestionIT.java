@@ -119,6 +119,7 @@ class LastingSuggestionIT {
         deletePods();
         replaced.agent().kill();
         first.lab().unplug(replaced.node());
+        first.lab().remove(replaced.node());
         first.api().deleteNode(replaced.node().name());
         join(replacement);
         apiServer = first.lab().node(7);
