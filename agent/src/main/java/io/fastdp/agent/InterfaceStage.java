@@ -113,7 +113,8 @@ record InterfaceStage(AgentContext agent, AgentCore core) {
                         core.host().firewall(),
                         forwarding.allocator(),
                         agent.config.ipam().ipv6(),
-                        agent.config.listeners().restricted()),
+                        agent.config.listeners().restricted(),
+                        agent.config.declined()),
                 () -> new AgentStatus.Features(agent.features.snapshots(), agent.problems.failuresByTask()),
                 agent.problems,
                 forwarding.sleeve().isPresent());

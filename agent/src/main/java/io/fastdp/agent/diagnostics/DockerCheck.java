@@ -1,8 +1,10 @@
 package io.fastdp.agent.diagnostics;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.net.HostAndPort;
+import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.Finding.Severity;
@@ -12,6 +14,7 @@ import io.fastdp.docker.DaemonSettings;
 import io.fastdp.docker.DockerApi;
 import io.fastdp.docker.DockerIntegration;
 import io.fastdp.docker.DockerNetwork;
+import io.fastdp.firewall.iptables.IptablesSnapshot;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
@@ -35,6 +38,10 @@ import java.util.Optional;
  */
 public record DockerCheck(Path root) implements ExternalCheck {
     private static final String PLUGINS = "run/docker/plugins";
+
+    /** A chain of Docker's with iptables, and one with nftables. */
+    private static final List<String> DOCKER_CHAINS = List.of("DOCKER", "nat-prerouting-and-output");
+
     private static final String START_PLUGIN =
             "start the plugin with `systemctl enable --now fastdp-docker`, or run fastdp-docker";
 
@@ -75,7 +82,37 @@ public record DockerCheck(Path root) implements ExternalCheck {
         }
         ours.get().ipam().filter(any -> isPlugin).ifPresent(ipam -> found.addAll(overlaps(networks, ipam.range())));
         found.addAll(sharedSubnets(networks));
+        flushedRules(networks).ifPresent(found::add);
         return found;
+    }
+
+    /** Docker writes its rules only when it starts and when networks change, so a reload of the firewall removes them for good. */
+    private Optional<Finding> flushedRules(List<DockerNetwork> networks) throws IOException {
+        boolean needsRules = networks.stream().anyMatch(each -> each.driver().equals("bridge") && !each.internal());
+        if (!needsRules || !NetAdminCapability.isGiven() || !managesFirewall()) {
+            return Optional.empty();
+        }
+        if (IptablesSnapshot.hasLegacyTables(IpVersion.IPV4)
+                && IptablesSnapshot.readLegacy(IpVersion.IPV4).isEmpty()) {
+            return Optional.empty(); // Docker may use those tables.
+        }
+        FirewallSimulator rules = FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4);
+        return Optional.of(
+                        Finding.of(
+                                Severity.ERROR,
+                                "Docker's firewall rules are gone, so containers reach no other network, and published ports may not work",
+                                "run `systemctl restart docker`; to keep a reload of nftables from removing them, take `flush ruleset` out of its configuration"))
+                .filter(any -> DOCKER_CHAINS.stream().noneMatch(rules::hasChain));
+    }
+
+    private boolean managesFirewall() throws IOException {
+        Path commandLine = Path.of(
+                "/proc", Files.readString(root.resolve("run/docker.pid")).strip(), "cmdline");
+        List<String> words =
+                Files.exists(commandLine) ? Splitter.on('\0').splitToList(Files.readString(commandLine)) : List.of("");
+        return words.get(0).endsWith("dockerd")
+                && words.stream().noneMatch(word -> word.matches("--iptables=(false|0)|--config-file.*"))
+                && settings().iptables().orElse(true);
     }
 
     private static Optional<Finding> staleSockets(List<Path> sockets) {
@@ -96,8 +133,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
         int colon = server.lastIndexOf(':');
         HostAndPort address =
                 HostAndPort.fromParts(server.substring(0, colon), Integer.parseInt(server.substring(colon + 1)));
-        return new DockerDnsCheck(
-                        address, servers(root.resolve(DockerDnsCheck.SETTINGS)), networks, docker.runningContainers())
+        return new DockerDnsCheck(address, settings().dns(), networks, docker.runningContainers())
                 .findings(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4));
     }
 
@@ -110,11 +146,10 @@ public record DockerCheck(Path root) implements ExternalCheck {
         }
     }
 
-    private static List<String> servers(Path settings) throws IOException {
-        String text = Files.exists(settings) ? Files.readString(settings) : "";
-        return text.isBlank()
-                ? List.of()
-                : DaemonSettings.read(text.getBytes(StandardCharsets.UTF_8)).dns();
+    private DaemonSettings settings() throws IOException {
+        Path file = root.resolve(DockerDnsCheck.SETTINGS);
+        String text = Files.exists(file) ? Files.readString(file) : "";
+        return DaemonSettings.read((text.isBlank() ? "{}" : text).getBytes(StandardCharsets.UTF_8));
     }
 
     private static List<Finding> sharedSubnets(List<DockerNetwork> networks) {

@@ -79,6 +79,11 @@ public final class DockerRuntime implements ContainerRuntime {
                 .flatMap(DockerRuntime::portsOf)
                 .collect(Collectors.toUnmodifiableSet());
         String mode = container.hostConfig().networkMode();
-        return new Listed(id, name, ports, mode.startsWith("container:") ? mode.substring("container:".length()) : id);
+        return new Listed(
+                id,
+                name,
+                ports,
+                mode.startsWith("container:") ? mode.substring("container:".length()) : id,
+                container.state().equals("paused"));
     }
 }

@@ -55,7 +55,7 @@ final class ApiRouter {
                 work -> Threads.start("fastdp-doctor", work),
                 () -> Duration.ofNanos(System.nanoTime() - start));
         this.nodeCheck = nodeCheck;
-        this.web = new WebPage(agent, history, findings, nodeCheck, new AtomicReference<>(NodeTable.EMPTY));
+        this.web = new WebPage(agent, history, findings, nodeCheck, new AtomicReference<>(WebPage.Survey.NONE));
     }
 
     ApiAccess access() {

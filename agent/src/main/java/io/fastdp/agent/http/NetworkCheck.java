@@ -58,7 +58,7 @@ public record NetworkCheck(DoctorRpcHandler local, AgentControl agent, NodeSurve
                     + ", apart from the problems that their agents report");
         }
         List<Finding> findings = new ArrayList<>(Lists.transform(all.list(), NetworkCheck::located));
-        absent(table, findings).ifPresent(findings::add);
+        absent(table).ifPresent(findings::add);
         table.differences()
                 .forEach(text -> findings.add(Finding.of(Finding.Severity.WARNING, text, "make all members agree")
                         .about(text)));
@@ -120,12 +120,12 @@ public record NetworkCheck(DoctorRpcHandler local, AgentControl agent, NodeSurve
     }
 
     /** The doctor notices an absent member only if it owns addresses or is a target. */
-    private static Optional<Finding> absent(NodeTable table, List<Finding> findings) {
+    private static Optional<Finding> absent(NodeTable table) {
         List<String> names = table.nodes().stream()
                 .filter(row -> row.state() == NodeTable.State.ABSENT)
                 .map(NodeTable.Row::name)
                 .toList();
-        if (names.isEmpty() || findings.stream().anyMatch(Finding::isAboutPeer)) {
+        if (names.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(Finding.of(

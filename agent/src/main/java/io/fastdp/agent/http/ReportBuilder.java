@@ -42,6 +42,7 @@ final class ReportBuilder {
                 host.formerIpv6(),
                 tables ? FeatureSnapshot.sections(status) : FeatureSnapshot.sectionsWithoutTables(status),
                 host.restrictsApi() ? Optional.of(true) : Optional.empty(),
+                host.declined(),
                 Optional.of(status.parts()),
                 Optional.of(problems),
                 Optional.of(status.dataPath()).filter(DataPathReport::isChosen),

@@ -7,6 +7,7 @@ import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ProblemCollector;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.feature.http.ApiResponse;
@@ -14,6 +15,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -35,11 +37,28 @@ record WebPage(
         MetricsHistory history,
         WebPageFindings findings,
         WebPageFindings.NodeCheck check,
-        AtomicReference<NodeTable> members) {
+        AtomicReference<Survey> members) {
     /** A placeholder for the content of a file or for the initial data. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([^{}]+)}}");
 
     private static final String DATA = "data";
+
+    /** A survey asks every node, so a larger network gets a longer pause between two of them. */
+    private static final Duration PAUSE_PER_NODE = Duration.ofMillis(30);
+
+    /** The latest table of the members, and its monotonic time. */
+    record Survey(NodeTable table, Duration at) {
+        static final Survey NONE = new Survey(NodeTable.EMPTY, Duration.ZERO);
+
+        boolean isDue() {
+            return MonotonicTime.now()
+                                    .minus(at)
+                                    .compareTo(PAUSE_PER_NODE.multipliedBy(
+                                            table.nodes().size()))
+                            >= 0
+                    || equals(NONE);
+        }
+    }
 
     /** The HTML page with the initial data. */
     ApiResponse page() {
@@ -68,8 +87,14 @@ record WebPage(
                 .collect(Collectors.toSet());
         findings.refreshIfDue(problems);
         // The answers arrive in time for the next poll.
-        check.nodes().thenAccept(members::set);
-        return JsonWriter.goCompact(new WebPageData(status, history, findings, Objects.requireNonNull(members.get()))
+        if (Objects.requireNonNull(members.get()).isDue()) {
+            check.nodes().thenAccept(table -> members.set(new Survey(table, MonotonicTime.now())));
+        }
+        return JsonWriter.goCompact(new WebPageData(
+                        status,
+                        history,
+                        findings,
+                        Objects.requireNonNull(members.get()).table())
                 .all(agent.hang(), Instant.now()));
     }
 

@@ -57,7 +57,8 @@ public record AgentStatus(
             Optional<Ipv6Range> ipv6,
             List<IpPrefix> formerIpv6,
             Optional<RulesStatus> rules,
-            boolean restrictsApi) {}
+            boolean restrictsApi,
+            List<String> declined) {}
 
     /**
      * The optional features.
@@ -88,7 +89,14 @@ public record AgentStatus(
                 new Health(false, Optional.empty(), List.of(), Optional.empty()),
                 RouterReport.EMPTY,
                 new DataPathReport(DataPathReport.Type.UNKNOWN, List.of()),
-                new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), false),
+                new Host(
+                        NetworkRole.PRIMARY,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
+                        false,
+                        List.of()),
                 new Features(List.of(), Map.of()));
     }
 

@@ -7,6 +7,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.service.AllocatorService;
+import java.util.List;
 import java.util.Optional;
 
 /** Collects the status of this host's devices, addresses and firewall rules, on the calling thread. */
@@ -16,7 +17,8 @@ public record HostCollector(
         Optional<HostRulesReconciler> firewall,
         Optional<AllocatorService> addresses,
         Optional<Ipv6Range> ipv6,
-        boolean restrictsApi) {
+        boolean restrictsApi,
+        List<String> declined) {
 
     public AgentStatus.Host status() {
         return new AgentStatus.Host(
@@ -25,7 +27,8 @@ public record HostCollector(
                 ipv6,
                 gateway.formerIpv6(),
                 firewall.map(HostRulesReconciler::status),
-                restrictsApi);
+                restrictsApi,
+                declined);
     }
 
     /** The problem that makes this node unusable, if any. */

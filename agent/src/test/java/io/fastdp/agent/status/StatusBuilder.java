@@ -179,7 +179,7 @@ public final class StatusBuilder {
                 health,
                 router,
                 dataPath,
-                new AgentStatus.Host(base.host().role(), ipam, ipv6, base.host().formerIpv6(), rules, false),
+                new AgentStatus.Host(base.host().role(), ipam, ipv6, base.host().formerIpv6(), rules, false, List.of()),
                 new AgentStatus.Features(List.copyOf(features.values()), failures));
     }
 

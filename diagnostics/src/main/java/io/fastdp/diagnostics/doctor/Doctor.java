@@ -256,7 +256,8 @@ public final class Doctor {
             AgentReader agentReader,
             List<PodInterfaceSnapshot> pods,
             int meshPort) {
-        Filter nothing = new Filter(Optional.empty(), List.of(), false, List.of(), false, List.of(), List.of());
+        Filter nothing =
+                new Filter(Optional.empty(), List.of(), false, List.of(), false, List.of(), List.of(), List.of());
         if (!NetAdminCapability.isGiven()) {
             scan.markUnknown("packet filter", "run as root");
             return nothing;

@@ -80,7 +80,8 @@ public final class ContainerDirectory {
                                         .toList(),
                         () -> byId(text, all),
                         () -> ofDns(text, all),
-                        () -> ofPeers(text))
+                        () -> ofPeers(text),
+                        () -> onHost(text, all))
                 .map(Supplier::get)
                 .filter(found -> !text.isEmpty() && !found.isEmpty())
                 .findFirst()
@@ -136,6 +137,27 @@ public final class ContainerDirectory {
             peersError = Optional.ofNullable(e.getMessage());
             return List.of();
         }
+    }
+
+    /** Finds a container by its name and its host, as in {@code web@host2}. */
+    private List<ContainerMatch> onHost(String text, List<LocalInterface> all) {
+        int at = text.lastIndexOf('@');
+        return at < 0
+                ? List.of()
+                : ofPeers(text.substring(0, at)).stream()
+                        .filter(each -> each.node().equals(text.substring(at + 1)))
+                        .map(each -> ContainerMatch.at(each.name(), each.node(), each.addresses(), all))
+                        .toList();
+    }
+
+    /** Whether the agent's DNS server has this name. Docker registers a container's short id too, but no application uses that. */
+    public boolean isDnsName(String text) {
+        return !agent.entries(text).isEmpty() && !(isIdPrefix(text) && text.length() >= DockerContainers.SHORT_ID);
+    }
+
+    /** Whether Docker has paused the container of an interface. */
+    public boolean isPaused(LocalInterface local) {
+        return docker.of(local).filter(ContainerRuntime.Listed::isPaused).isPresent();
     }
 
     private List<ContainerMatch> byId(String text, List<LocalInterface> all) {

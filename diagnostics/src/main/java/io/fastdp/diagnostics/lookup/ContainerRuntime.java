@@ -16,7 +16,7 @@ public interface ContainerRuntime {
      * @param ports the names that the host ends of its veth pairs have if fastdp created them
      * @param networkOf the id of the container whose network namespace it shares; otherwise its own id
      */
-    record Listed(String id, String name, Set<String> ports, String networkOf) {}
+    record Listed(String id, String name, Set<String> ports, String networkOf, boolean isPaused) {}
 
     /**
      * A container in any state.

@@ -158,12 +158,16 @@ public final class FirewallSimulator {
         return iptables;
     }
 
+    /** Whether any table of nftables, or the table nat or filter of iptables, has a chain of this name. */
+    public boolean hasChain(String name) {
+        return iptables.hasChain(name) || rules.chains().values().stream().anyMatch(table -> table.containsKey(name));
+    }
+
     /** Whether kube-proxy has rules here. */
     public boolean hasServices() {
-        return iptables.hasChain(SERVICES)
-                || rules.chains().entrySet().stream()
-                        .anyMatch(table -> table.getKey().name().equals("kube-proxy")
-                                || table.getValue().containsKey(SERVICES));
+        return hasChain(SERVICES)
+                || rules.chains().keySet().stream()
+                        .anyMatch(table -> table.name().equals("kube-proxy"));
     }
 
     /** Returns the network outside of which kube-proxy masquerades the clients of Services, if its rules name one. */

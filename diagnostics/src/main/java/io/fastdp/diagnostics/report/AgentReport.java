@@ -31,6 +31,7 @@ import java.util.TreeMap;
  * @param formerIpv6 networks of other prefixes that containers still use
  * @param features the sections of the optional features that are on
  * @param restrictedApi present with {@code --restrict-api}
+ * @param declined the features' switches that the operator has set to false, which the doctor does not suggest again
  * @param host the names of the agent's devices and files; empty for Weave Net
  * @param problems absent for Weave Net
  * @param dataPath empty until the agent has chosen its data path, and for Weave Net
@@ -46,6 +47,7 @@ public record AgentReport(
         @JsonProperty("FormerIPv6") @JsonInclude(NON_EMPTY) List<IpPrefix> formerIpv6,
         @JsonUnwrapped Sections features,
         @JsonProperty("RestrictedAPI") Optional<Boolean> restrictedApi,
+        @JsonInclude(NON_EMPTY) List<String> declined,
         Optional<HostResourceNames> host,
         Optional<List<Problem>> problems,
         Optional<DataPathReport> dataPath,

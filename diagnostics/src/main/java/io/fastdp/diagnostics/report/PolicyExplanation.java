@@ -18,7 +18,12 @@ import java.util.function.Function;
  * @param dnsBlocked says that policies keep the source from the cluster's DNS server, if they do
  */
 public record PolicyExplanation(
-        String verdict, Side egress, Side ingress, Optional<Boolean> service, Optional<String> dnsBlocked)
+        String verdict,
+        End destination,
+        Side egress,
+        Side ingress,
+        Optional<Boolean> service,
+        Optional<String> dnsBlocked)
         implements JsonRecord {
 
     /**
@@ -32,6 +37,9 @@ public record PolicyExplanation(
             return verdict.equals("allowed");
         }
     }
+
+    /** The pod and the node of an address, as far as it has them. */
+    public record End(Optional<String> pod, Optional<String> node) implements JsonRecord {}
 
     /** A pod at one end of the connection. */
     public record Pod(@JsonProperty("pod") String name, String node, InetAddress address) implements JsonRecord {}

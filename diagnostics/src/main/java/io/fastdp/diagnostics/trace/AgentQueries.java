@@ -179,6 +179,26 @@ final class AgentQueries {
                 .isPresent();
     }
 
+    /** Returns what the API server lists for an address of the pods' range; empty for other addresses, and outside Kubernetes. */
+    Optional<PolicyExplanation.End> holderOf(InetAddress source, InetAddress address) throws CannotTraceException {
+        boolean isInRange = report.flatMap(AgentReport::ipam)
+                .flatMap(ipam -> Ipv6Range.originOf(address, ipv6Range()).filter(ipam.range()::contains))
+                .isPresent();
+        return isInRange
+                ? explain(source.getHostAddress(), address.getHostAddress(), "icmp", true)
+                        .filter(PolicyExplanation::known)
+                        .map(PolicyExplanation::destination)
+                : Optional.empty();
+    }
+
+    /** Returns true if that is unknown. */
+    boolean isPodOrNode(InetAddress source, InetAddress address) throws CannotTraceException {
+        return explain(source.getHostAddress(), address.getHostAddress(), "icmp", false)
+                .map(answer -> answer.destination().pod().isPresent()
+                        || answer.destination().node().isPresent())
+                .orElse(true);
+    }
+
     private static String encoded(String text) {
         return URLEncoder.encode(text, UTF_8);
     }

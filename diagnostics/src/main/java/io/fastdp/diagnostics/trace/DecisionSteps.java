@@ -64,7 +64,7 @@ final class DecisionSteps {
         return TraceStep.end(
                 service,
                 "has no pod for that service",
-                "'kubectl get endpointslices' shows the service's pods: see why none is ready");
+                "compare the Service's selector with the pods' labels, and check that a matching pod is ready");
     }
 
     /** A firewall rule drops or rejects the packet, or may do so if it is unknown whether the rule matches. */

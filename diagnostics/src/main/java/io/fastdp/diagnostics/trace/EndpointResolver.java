@@ -29,6 +29,7 @@ final class EndpointResolver {
     private final ContainerDirectory directory;
     private final List<ContainerDevice> pods;
     private final Set<InetAddress> own;
+    private final String node;
     private final Optional<Ipv6Range> ipv6Range;
     private final Map<String, Optional<Candidates>> found = new HashMap<>();
 
@@ -52,13 +53,16 @@ final class EndpointResolver {
      * Creates a resolver.
      *
      * @param own the addresses of this host
+     * @param node the name of this node
      * @param ipv6Range the range of the containers' derived IPv6 addresses, if they have any
      */
     EndpointResolver(
             ContainerDirectory directory,
             List<ContainerDevice> pods,
             Set<InetAddress> own,
+            String node,
             Optional<Ipv6Range> ipv6Range) {
+        this.node = node;
         this.directory = directory;
         this.pods = pods;
         this.own = own;
@@ -74,7 +78,8 @@ final class EndpointResolver {
         Candidates source = find(text).orElseThrow(() -> unknown(text, "of this node: 'fastdp ps --names' lists them"));
         List<InetAddress> here = source.addresses().stream()
                 .filter(address -> at(address).isPresent()
-                        || (own.contains(address) && source.node().isEmpty()))
+                        || (own.contains(address)
+                                && (source.node().isEmpty() || source.node().equals(node))))
                 .toList();
         if (here.isEmpty()) {
             throw InetAddresses.isInetAddress(text)

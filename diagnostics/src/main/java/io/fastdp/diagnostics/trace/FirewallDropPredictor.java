@@ -48,7 +48,12 @@ final class FirewallDropPredictor {
     Optional<TraceStep> byPort(String port) {
         return at(Hook.INGRESS, port, "", true)
                 .or(() -> at(Hook.BRIDGE_PREROUTING, port, "", true))
-                .or(() -> context.host().filtersBridge() ? at(Hook.PREROUTING, bridge, "", true) : Optional.empty());
+                .or(this::beforeBridging);
+    }
+
+    /** Evaluates the IP prerouting hook, which br_netfilter runs for a frame from any port. */
+    Optional<TraceStep> beforeBridging() {
+        return context.host().filtersBridge() ? at(Hook.PREROUTING, bridge, "", true) : Optional.empty();
     }
 
     /** Evaluates the hooks for a packet that is bridged from port to port. */

@@ -98,6 +98,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         private boolean fromPeer() {
             if (target.pod().isPresent()) {
                 return hasPort(target.pod().get())
+                        && path.passes(filter.beforeBridging())
                         && passesFilter()
                         && toPod(target.pod().get());
             }

@@ -2,6 +2,8 @@ package io.fastdp.diagnostics.trace;
 
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.host.BoundSocket;
+import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.loss.CounterWatch;
 import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.loss.LossCause;
@@ -28,11 +30,13 @@ final class ProbeLossReader {
             Set.of(LossCause.NO_ROUTE, LossCause.REASSEMBLY, LossCause.MTU_MISMATCH, LossCause.CLOSED_UDP_PORT);
 
     private final NetlinkKernel kernel;
+    private final ContainerDirectory directory;
     private Optional<CounterWatch> watch = Optional.empty();
     private Optional<String> error = Optional.empty();
 
     /** Takes the first reading. */
-    ProbeLossReader(NetlinkKernel kernel, TraceContext context) {
+    ProbeLossReader(NetlinkKernel kernel, ContainerDirectory directory, TraceContext context) {
+        this.directory = directory;
         this.kernel = kernel;
         try {
             watch = Optional.of(new CounterWatch(
@@ -60,11 +64,11 @@ final class ProbeLossReader {
                     (discardsProbe(loss, context) ? atDestination : elsewhere).add(loss);
                 }
             }
-            if (target.pod().isPresent()
-                    && (observed.reached(Site.DESTINATION) || observed.reached(Site.SOURCE))
-                    && !observed.has(ProbeMatcher.Kind.ANSWER)) {
+            if (target.pod().isPresent() && !observed.has(ProbeMatcher.Kind.ANSWER)) {
                 ContainerDevice pod = target.pod().get();
-                pod.call(() -> refusal(pod, context)).ifPresent(atDestination::add);
+                if (observed.reached(Site.DESTINATION) || observed.reached(Site.SOURCE)) {
+                    pod.call(() -> refusal(pod, context)).ifPresent(atDestination::add);
+                }
                 closed = protocol == IpProtocols.ICMP
                         ? closed
                         : ClosedPort.of(target.address(), pod.call(() -> BoundSocket.read(protocol)));
@@ -76,6 +80,7 @@ final class ProbeLossReader {
                 atDestination,
                 elsewhere,
                 closed,
+                target.pod().map(LocalInterface::of).filter(directory::isPaused).map(any -> true),
                 error.or(() ->
                         watch.flatMap(counters -> counters.notSeen().stream().findFirst())));
     }

@@ -11,12 +11,18 @@ import java.util.stream.Stream;
  *
  * @param atDestination why the destination container discards packets like the probe
  * @param elsewhere other losses on the probe's path, which may be those of other traffic
+ * @param paused present if the destination container is paused
  * @param error why the counters could not be read
  */
 record ProbeLosses(
-        List<Loss> atDestination, List<Loss> elsewhere, Optional<ClosedPort> closedPort, Optional<String> error)
+        List<Loss> atDestination,
+        List<Loss> elsewhere,
+        Optional<ClosedPort> closedPort,
+        Optional<Boolean> paused,
+        Optional<String> error)
         implements JsonRecord {
-    static final ProbeLosses NONE = new ProbeLosses(List.of(), List.of(), Optional.empty(), Optional.empty());
+    static final ProbeLosses NONE =
+            new ProbeLosses(List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /** Adds the findings of the destination's node. */
     ProbeLosses plus(ProbeLosses remote) {
@@ -24,6 +30,7 @@ record ProbeLosses(
                 merged(atDestination, remote.atDestination),
                 merged(elsewhere, remote.elsewhere),
                 closedPort.or(remote::closedPort),
+                paused.or(remote::paused),
                 error.or(remote::error));
     }
 

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.trace;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.diagnostics.report.GuestReport;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  * @param fixed the pods that have the source or the destination as their fixed address
  * @param guest the local ports and the last move of the destination, if it is a virtual machine
  * @param unreachableNode the destination's node, if it is not in the mesh
+ * @param obstacles the faults before and after the network, in the order in which an application meets them
  */
 public record Trace(
         String destinationName,
@@ -38,7 +40,64 @@ public record Trace(
         List<FixedRangeReport.Holder> fixed,
         Optional<GuestReport> guest,
         Optional<String> unreachableNode,
-        ProbeLosses losses) {
+        ProbeLosses losses,
+        List<Obstacle> obstacles) {
+
+    Trace with(List<Obstacle> found) {
+        return new Trace(
+                destinationName,
+                context,
+                predicted,
+                observed,
+                span,
+                remote,
+                fixed,
+                guest,
+                unreachableNode,
+                losses,
+                found);
+    }
+
+    /** Returns the name of the container at which the probe arrives, or would. */
+    String targetName() {
+        String name = context.target().name();
+        return InetAddresses.isInetAddress(name)
+                ? remote.map(RemoteTrace::name).filter(it -> !it.isEmpty()).orElse(name)
+                : name;
+    }
+
+    /** Returns the obstacle that an application meets first, unless it fails in the network before that. */
+    Optional<Obstacle> firstObstacle() {
+        return obstacles.stream().findFirst().filter(it -> it.stage() != Obstacle.Stage.PROGRAM || isReached());
+    }
+
+    /** Returns whether an application's connection would work. */
+    public boolean connects() {
+        return isReached() && outcome() != Outcome.REFUSED_BY_END && obstacles.isEmpty();
+    }
+
+    /** Returns the device through which the probe has left this host with a private address of another container network. */
+    Optional<String> unmasqueradedOn() {
+        boolean isOtherNetwork = context.source()
+                .pod()
+                .filter(pod -> !pod.addresses().contains(context.question().source()))
+                .isPresent();
+        return observed.observations().stream()
+                .filter(each -> isOtherNetwork && outcome() == Outcome.LOST && each.kind() == Kind.THERE)
+                .filter(each -> each.place().site() == Site.NODE
+                        && each.place().outgoing()
+                        && !observed.isMasqueraded(context.question()))
+                .map(each -> each.place().device())
+                .filter(device -> context.host()
+                        .hop()
+                        .filter(hop -> hop.device().equals(device))
+                        .isPresent())
+                .filter(device -> context.host()
+                        .link(device)
+                        .filter(link -> link.isOfKind("bridge"))
+                        .isEmpty())
+                .findFirst();
+    }
 
     /** What happened to the probe. */
     public enum Outcome {

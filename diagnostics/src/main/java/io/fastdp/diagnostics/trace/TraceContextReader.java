@@ -26,6 +26,7 @@ import java.util.Set;
 final class TraceContextReader implements Closeable {
 
     private final AgentQueries agent;
+    private final ContainerDirectory directory;
     private final HostReader host;
     private final DirectRouteSource direct;
     private final List<ContainerDevice> pods;
@@ -36,6 +37,7 @@ final class TraceContextReader implements Closeable {
     TraceContextReader(
             NetlinkKernel kernel, Tracer.Agent agent, ContainerDirectory directory, HostResourceNames defaults)
             throws IOException {
+        this.directory = directory;
         this.direct = agent.directPaths();
         this.agent = new AgentQueries(agent);
         this.host = new HostReader(kernel, this.agent.parts(defaults));
@@ -46,7 +48,7 @@ final class TraceContextReader implements Closeable {
             host.close();
             throw e;
         }
-        this.ends = new EndpointResolver(directory, pods, own, this.agent.ipv6Range());
+        this.ends = new EndpointResolver(directory, pods, own, this.agent.nodeName(), this.agent.ipv6Range());
     }
 
     EndpointResolver ends() {
@@ -67,19 +69,27 @@ final class TraceContextReader implements Closeable {
         return source;
     }
 
-    /** Resolves the destination of a trace. If that fails for a name, it says whether the source could have looked it up. */
-    Endpoint destination(String text, Endpoint source) throws IOException {
-        Endpoint destination;
-        try {
-            destination = ends.destination(text, source);
-        } catch (CannotTraceException e) {
-            throw agent.dnsBlocked(source.address())
-                    .filter(any -> !InetAddresses.isInetAddress(text))
-                    .map(why -> new CannotTraceException(why + "\n" + e.getMessage()))
-                    .orElse(e);
+    /** Resolves the destination of a trace, as the source would. */
+    NameStep.Result destination(String text, Endpoint source, NameStep.ServerTrace way) throws IOException {
+        NameStep.Result result = new NameStep(ends, directory, agent, way).resolve(text, source);
+        requireOurNetwork(source, result.destination());
+        return result;
+    }
+
+    /**
+     * Returns the source with the address that its route to a destination selects. A Docker container reaches outside
+     * addresses through another network, and Docker masquerades only that network's addresses.
+     */
+    Endpoint withRoutedAddress(Endpoint source, Endpoint destination) throws IOException {
+        if (source.pod().isEmpty()) {
+            return source;
         }
-        requireOurNetwork(source, destination);
-        return destination;
+        return HostReader.hop(source.pod().get(), Optional.empty(), destination.address())
+                .filter(hop -> ends.interfacesOf(source.pod().get())
+                        .noneMatch(each -> each.device().equals(hop.device())))
+                .flatMap(TraceContext.Hop::source)
+                .map(address -> new Endpoint(source.name(), address, source.pod()))
+                .orElse(source);
     }
 
     /** Refuses a destination that a pod of a secondary network reaches over the primary network, such as a Service. */

@@ -29,6 +29,8 @@ public final class TraceFormatter {
     /** The maximum length of a device name. */
     public static final int NAME = 15;
 
+    static final String ALLOW_DNS = "allow UDP and TCP port 53 to the DNS pods in kube-system";
+
     private final Trace trace;
 
     public TraceFormatter(Trace trace) {
@@ -110,16 +112,9 @@ public final class TraceFormatter {
                     case SOURCE -> trace.context().source().name();
                     case NODE -> trace.context().host().name();
                     case PEER -> trace.remote().map(RemoteTrace::node).orElse("");
-                    case DESTINATION -> targetName();
+                    case DESTINATION -> trace.targetName();
                 })
                 .orElse("");
-    }
-
-    private String targetName() {
-        String name = trace.context().target().name();
-        return InetAddresses.isInetAddress(name)
-                ? trace.remote().map(RemoteTrace::name).orElse(name)
-                : name;
     }
 
     private String connection() {
@@ -133,16 +128,23 @@ public final class TraceFormatter {
         return name.equals(address) ? address : name + " (" + address + ")";
     }
 
+    /** Names the first step that fails: the name, the Service, the network, or the listening program. */
     private String headline() {
+        return LogMessageFormatter.singleLine(connection() + ": "
+                + trace.firstObstacle()
+                        .map(it -> (it.stage() == Obstacle.Stage.PROGRAM ? "arrives, but " : "") + it.what())
+                        .orElseGet(this::ofProbe));
+    }
+
+    private String ofProbe() {
         Optional<String> atDestination = trace.discarded()
                 .map(Loss::what)
-                .or(() -> trace.closedPort().map(port -> port.what(targetName(), trace.context())));
-        return LogMessageFormatter.singleLine(connection() + ": "
-                + atDestination.map(why -> "arrives, but " + why).orElseGet(this::happened)
+                .or(() -> trace.closedPort().map(port -> port.what(trace.targetName(), trace.context())));
+        return atDestination.map(why -> "arrives, but " + why).orElseGet(this::happened)
                 + trace.suspectedLoss()
                         .map(loss -> "; meanwhile, " + loss.what())
                         .orElse("")
-                + onlyFaultIsDns().map(why -> ", but " + why).orElse(""));
+                + onlyFaultIsDns().map(why -> ", but " + why).orElse("");
     }
 
     /** The probe is sent to an address, whereas the application first looks the name up. */
@@ -156,10 +158,27 @@ public final class TraceFormatter {
     /** Returns the findings that are not in the headline. */
     private List<String> remarks() {
         List<String> lines = new ArrayList<>();
+        if (trace.firstObstacle()
+                .filter(it -> it.stage() != Obstacle.Stage.PROGRAM)
+                .isPresent()) {
+            lines.add("A probe to its address " + ofProbe() + ".");
+        }
+        trace.obstacles().stream()
+                .skip(trace.firstObstacle().isPresent() ? 1 : 0)
+                .forEach(each -> lines.add("Also, " + each.what() + "."));
+        if (!trace.agrees() && (trace.isReached() || trace.outcome() == Outcome.LEFT)) {
+            lines.add("The node's configuration predicted "
+                    + trace.end()
+                            .map(step -> "a failure (" + step.name() + " " + step.what() + ")")
+                            .orElse("another path")
+                    + ". Why the kernel acted otherwise is unknown.");
+        }
         trace.context()
                 .policies()
                 .dnsBlocked()
-                .filter(any -> onlyFaultIsDns().isEmpty())
+                .filter(why -> onlyFaultIsDns().isEmpty()
+                        && trace.obstacles().stream()
+                                .noneMatch(each -> each.what().equals(why)))
                 .ifPresent(why -> lines.add("Also, " + why + "."));
         trace.otherLosses().stream()
                 .skip(trace.suspectedLoss().isPresent() ? 1 : 0)
@@ -207,6 +226,10 @@ public final class TraceFormatter {
         if (trace.agrees() && end.isPresent()) {
             return ": " + end.get().name() + " " + end.get().what();
         }
+        if (trace.unmasqueradedOn().isPresent()) {
+            return ": it leaves " + trace.unmasqueradedOn().get()
+                    + " with the container's own address, because no rule masquerades it";
+        }
         Optional<CapturePoint> unseen = trace.firstUnseen();
         if (unseen.isPresent()) {
             return ", contrary to the prediction: it does not reach "
@@ -220,22 +243,33 @@ public final class TraceFormatter {
                 : ", contrary to the prediction, after the last step";
     }
 
-    private Optional<String> toDo() {
+    /** Says what happens to the probe, as the predicate of a sentence. */
+    String result() {
+        return trace.firstObstacle().map(it -> "fails, because " + it.what()).orElseGet(this::ofProbe);
+    }
+
+    Optional<String> toDo() {
+        return trace.firstObstacle().map(Obstacle::toDo).or(this::toDoAboutProbe);
+    }
+
+    private Optional<String> toDoAboutProbe() {
         return trace.discarded()
                 .or(trace::suspectedLoss)
                 .map(Loss::remedy)
                 .or(this::toDoOnPath)
                 .or(() -> trace.closedPort().map(port -> port.remedy(trace.context())))
-                .or(() -> onlyFaultIsDns().map(any -> "allow UDP and TCP port 53 to the DNS pods in kube-system"));
+                .or(() -> onlyFaultIsDns().map(any -> ALLOW_DNS));
     }
 
     private Optional<String> toDoOnPath() {
         Outcome outcome = trace.outcome();
         Optional<TraceStep> end = trace.end();
         if (!trace.agrees() && (trace.isReached() || outcome == Outcome.LEFT)) {
-            return Optional.of("this was predicted "
-                    + end.map(step -> "to fail (" + step.what() + ")").orElse("differently")
-                    + ": please report it with 'fastdp bundle'");
+            return Optional.empty();
+        }
+        if (trace.unmasqueradedOn().isPresent()) {
+            return Optional.of(
+                    "if a reload of the firewall has removed Docker's rules, run 'systemctl restart docker'");
         }
         if (blamedNode().isPresent()) {
             return blamedNode()

@@ -41,7 +41,7 @@ public record TraceRequest(
             implements JsonRecord {
         ProbePacket toPacket() throws IOException {
             // Applications send from the lower ports, and their packets must not be revealed.
-            if (sourcePort < Tracer.FIRST_PORT || !mark.matches("[0-9a-f]{1,8}")) {
+            if (sourcePort < ProbePacket.FIRST_PORT || !mark.matches("[0-9a-f]{1,8}")) {
                 throw new IOException("the request does not describe a probe packet");
             }
             InetAddress from = address(source, "source");

@@ -133,7 +133,7 @@ public record TraceRpcHandler(
             throws IOException {
         PredictedPath predicted = PredictedPath.ofArrival(context);
         StepCounters before = StepCounters.read(host, Site.PEER, context, Optional.empty(), policyDrops.get());
-        ProbeLossReader losses = new ProbeLossReader(kernel, context);
+        ProbeLossReader losses = new ProbeLossReader(kernel, ContainerDirectory.local(docker), context);
         ObservedPath observed = watch.arrival(timeout);
         Optional<FirewallSimulator> rules = predicted.isCountedByRules()
                 ? Optional.of(FirewallSimulator.read(kernel, context.question().version()))

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.net.InetAddresses;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.NetAdminCapability;
@@ -13,15 +14,18 @@ import io.fastdp.diagnostics.trace.StepCounters.Span;
 import io.fastdp.diagnostics.trace.TraceContext.Owner;
 import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
+import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Implements {@code fastdp trace}: predicts a packet's path, sends a probe packet, and records where it is seen on this
@@ -38,10 +42,6 @@ public final class Tracer {
      */
     private static final Duration REMOTE_READ_TIME = Duration.ofSeconds(3);
 
-    /** The first source port of probes. It is above the kernel's default range of ephemeral ports. */
-    static final int FIRST_PORT = 61_000;
-
-    private static final int PORTS = 4000;
     /** How often a trace is repeated after a path change. A brief failure causes two changes: to sleeve, and back. */
     private static final int REPEATS = 2;
 
@@ -128,13 +128,23 @@ public final class Tracer {
     private Trace trace(String source, String destination, int protocol, int port, int repeats) throws IOException {
         Stopwatch reading = Stopwatch.createStarted();
         try (TraceContextReader reader = new TraceContextReader(kernel, agent, directory, defaults)) {
-            Endpoint from = reader.source(source, destination);
-            Endpoint to = reader.destination(destination, from);
+            Endpoint named = reader.source(source, destination);
+            NameStep.Result lookup = reader.destination(
+                    destination,
+                    named,
+                    server -> trace(
+                            source,
+                            InetAddresses.toAddrString(server),
+                            IpProtocols.UDP,
+                            ContainerResolver.DNS_PORT,
+                            0));
+            Endpoint to = lookup.destination();
+            Endpoint from = reader.withRoutedAddress(named, to);
             TracedConnection question = new TracedConnection(from.address(), to.address(), protocol, port);
             TraceContext context = reader.read(question, from, to, Optional.empty());
             ProbePacket probe = probe(question);
             StepCounters before = reader.counters(context, false);
-            ProbeLossReader losses = new ProbeLossReader(kernel, context);
+            ProbeLossReader losses = new ProbeLossReader(kernel, directory, context);
             // If the probe is predicted to be dropped, a short timeout is enough.
             Duration timeout = PredictedPath.of(context).arrives() == Verdict.STOPS ? SHORT_TIMEOUT : TIMEOUT;
             Duration readTime = REMOTE_READ_TIME.plus(reading.elapsed());
@@ -179,20 +189,26 @@ public final class Tracer {
                                     .map(guests::about)),
                     reader.agent().unreachableNode(known),
                     losses.read(known, observed)
-                            .plus(remoteTrace.map(RemoteTrace::losses).orElse(ProbeLosses.NONE)));
-            requireServicePort(reader, trace);
+                            .plus(remoteTrace.map(RemoteTrace::losses).orElse(ProbeLosses.NONE)),
+                    List.of());
+            requireServicePort(reader, trace, lookup.isService());
             boolean isOutdated =
                     repeats > 0 && !trace.agrees() && !isSamePath(read, reader.read(question, from, to, chosen));
-            return isOutdated ? trace(source, destination, protocol, port, repeats - 1) : trace;
+            return isOutdated
+                    ? trace(source, destination, protocol, port, repeats - 1)
+                    : trace.with(Stream.concat(
+                                    lookup.obstacle().stream(), Obstacles.of(trace, reader.agent(), kernel).stream())
+                            .toList());
         }
     }
 
     /** A Service answers only on its ports, so the loss of any other probe says nothing about the network. */
-    private static void requireServicePort(TraceContextReader reader, Trace trace) throws CannotTraceException {
+    private static void requireServicePort(TraceContextReader reader, Trace trace, boolean isNamedAsService)
+            throws CannotTraceException {
         TracedConnection question = trace.context().question();
         if (!trace.isReached()
                 && trace.context().target().service().isEmpty()
-                && reader.agent().isService(question.source(), question.destination())) {
+                && (isNamedAsService || reader.agent().isService(question.source(), question.destination()))) {
             throw new CannotTraceException(
                     trace.destinationName() + " is in a Service range, but this node has no rule for "
                             + question.portText()
@@ -214,7 +230,7 @@ public final class Tracer {
                 question.source(),
                 question.destination(),
                 question.protocol(),
-                FIRST_PORT + random.nextInt(PORTS),
+                ProbePacket.FIRST_PORT + random.nextInt(ProbePacket.PORTS),
                 question.port(),
                 random.nextInt());
     }

@@ -390,14 +390,16 @@ class PredictedPathTest {
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                ProbeLosses.NONE);
+                ProbeLosses.NONE,
+                List.of());
 
         assertThat(new TraceFormatter(trace).text())
-                .contains("To do: this was predicted differently: please report it");
+                .contains("The node's configuration predicted another path")
+                .doesNotContain("To do");
         JsonField json = RpcFormats.parse(new TraceFormatter(trace).json());
         assertThat(json.keys())
                 .containsExactly(
-                        "connection", "outcome", "summary", "toDo", "agrees", "foretold", "steps", "sightings");
+                        "connection", "outcome", "summary", "agrees", "foretold", "steps", "sightings", "remarks");
         assertThat(json.get("foretold").string()).isLowerCase();
         assertThat(json.get("steps").list(JsonField::keys))
                 .contains(List.of("name", "on", "there", "back", "verdict", "what"));

@@ -41,6 +41,7 @@ class RemoteTraceTest {
                         List.of(new Loss(LossCause.LISTEN_QUEUE_FULL, "db", "", List.of(80), 3, false)),
                         List.of(),
                         Optional.of(new ClosedPort(List.of(InetAddresses.forString("127.0.0.1")), List.of(81))),
+                        Optional.empty(),
                         Optional.empty()));
 
         TraceResponse sent = new TraceResponse(

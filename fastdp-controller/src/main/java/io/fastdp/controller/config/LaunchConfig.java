@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
  * @param logLevel lowest level printed, {@code --log-level}
  * @param given the options that were set, by flag name, with secrets replaced by {@code <redacted>}
  * @param withoutEffect options that were set and are accepted, but have no effect
+ * @param declined the names of the features' switches that the operator has set to false
  */
 public record LaunchConfig(
         Identity identity,
@@ -44,13 +45,15 @@ public record LaunchConfig(
         Map<String, String> networkFlags,
         LogLevel logLevel,
         SortedMap<String, String> given,
-        List<String> withoutEffect) {
+        List<String> withoutEffect,
+        List<String> declined) {
 
     /** Copies the collections. */
     public LaunchConfig {
         networkFlags = ImmutableMap.copyOf(networkFlags);
         given = Collections.unmodifiableSortedMap(new TreeMap<>(given));
         withoutEffect = List.copyOf(withoutEffect);
+        declined = List.copyOf(declined);
     }
 
     /** Whether this is the containers' main network or an additional one. */
@@ -74,7 +77,8 @@ public record LaunchConfig(
                 networkFlags,
                 logLevel,
                 given,
-                withoutEffect);
+                withoutEffect,
+                declined);
     }
 
     /** The same configuration with further peers to connect to. */
@@ -92,7 +96,8 @@ public record LaunchConfig(
                 networkFlags,
                 logLevel,
                 given,
-                withoutEffect);
+                withoutEffect,
+                declined);
     }
 
     /** The same configuration with different firewall hooks for a network policy controller. */
@@ -109,7 +114,8 @@ public record LaunchConfig(
                 networkFlags,
                 logLevel,
                 given,
-                withoutEffect);
+                withoutEffect,
+                declined);
     }
 
     public LaunchConfig with(PasswordSource passwords) {
@@ -125,7 +131,8 @@ public record LaunchConfig(
                 networkFlags,
                 logLevel,
                 given,
-                withoutEffect);
+                withoutEffect,
+                declined);
     }
 
     /** The line printed once at start: {@code Command line options: map[name:value …]}, without secrets. */

@@ -64,7 +64,7 @@ final class MemberTable {
     private final Map<PeerName, Member> members = new LinkedHashMap<>();
     private final Set<PeerName> news = new HashSet<>();
 
-    /** The addresses of removed members that the operator has named again. Whoever appears there has returned. */
+    /** The addresses of removed members that the operator has named again. A peer that connects from one is a member again. */
     private final Set<InetAddress> readmitted = new HashSet<>();
 
     private Set<InetAddress> nodes = Set.of();

@@ -1,6 +1,7 @@
 package io.fastdp.feature;
 
 import io.fastdp.diagnostics.doctor.DoctorExtension;
+import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.trace.DirectRouteSource;
@@ -8,6 +9,7 @@ import io.fastdp.diagnostics.verify.VerifyExtension;
 import io.fastdp.diagnostics.verify.VerifyRpcHandler;
 import io.fastdp.feature.cli.Arguments;
 import io.fastdp.feature.cli.UsageException;
+import io.fastdp.feature.client.AgentClient;
 import io.fastdp.netlink.NetlinkKernel;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -40,6 +42,11 @@ public interface FeatureDiagnostics<S> extends DoctorExtension {
 
     /** Returns the feature's part of one run of {@code fastdp verify}, which has these options. */
     default Optional<VerifyExtension> verification(Arguments options) throws UsageException {
+        return Optional.empty();
+    }
+
+    /** A check of the doctor that asks the local agent about the whole cluster, so that the other nodes need not repeat it. */
+    default Optional<ExternalCheck> clusterCheck(AgentClient agent) {
         return Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.file.IoReason;
+import io.fastdp.base.text.ResolverConfig;
 import io.fastdp.base.text.TextDecoder;
 import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.config.IsolatedSubnets;
@@ -251,7 +252,8 @@ public final class DnsService implements AutoCloseable {
     /** Rereads {@code resolv.conf}. If that fails, the previous servers stay in use. */
     private void readServers() {
         try {
-            servers = UpstreamForwarder.serversIn(TextDecoder.decode(Files.readAllBytes(options.resolvConf())));
+            servers = ResolverConfig.parse(TextDecoder.decode(Files.readAllBytes(options.resolvConf())))
+                    .servers();
             resolvConfProblem = Optional.empty();
         } catch (IOException e) {
             resolvConfProblem = Optional.of(

@@ -1,6 +1,5 @@
 package io.fastdp.dns;
 
-import com.google.common.net.InetAddresses;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -18,7 +17,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.codec.dns.DnsResponseCode;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +50,6 @@ final class UpstreamForwarder {
             Set.of(DnsResponseCode.SERVFAIL, DnsResponseCode.REFUSED, DnsResponseCode.NOTIMP);
 
     private static final int MAX_MESSAGE_SIZE = 0xffff;
-    private static final Pattern SERVER = Pattern.compile("^[ \\t]*nameserver[ \\t]+([^\\s#;]+)", Pattern.MULTILINE);
 
     private final EventLoopGroup loop;
     private final Duration timeout;
@@ -72,16 +68,6 @@ final class UpstreamForwarder {
         this.timeout = timeout;
         this.servers = servers;
         this.clock = clock;
-    }
-
-    /** The name servers listed in a {@code resolv.conf}. */
-    static List<InetAddress> serversIn(String resolvConf) {
-        return SERVER.matcher(resolvConf)
-                .results()
-                .map(line -> line.group(1))
-                .filter(InetAddresses::isInetAddress)
-                .map(InetAddresses::forString)
-                .toList();
     }
 
     /** Adds the framing of DNS over TCP, a two-byte length before each message, to a channel. */

@@ -3,6 +3,7 @@ package io.fastdp.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.text.ResolverConfig;
 import io.fastdp.base.text.TextDecoder;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.forwarding.EndpointTable;
@@ -51,7 +52,8 @@ class DnsQueryTest {
         String file =
                 "\uFEFFnameserver 192.0.2.1\r\n# nameserver 192.0.2.2\r\n\tnameserver\t2001:db8::1 ; second\nnameserver dns.example\nsearch lan";
 
-        assertThat(UpstreamForwarder.serversIn(TextDecoder.decode(file.getBytes(StandardCharsets.UTF_8))))
+        assertThat(ResolverConfig.parse(TextDecoder.decode(file.getBytes(StandardCharsets.UTF_8)))
+                        .servers())
                 .map(InetAddresses::toAddrString)
                 .containsExactly("192.0.2.1", "2001:db8::1");
     }

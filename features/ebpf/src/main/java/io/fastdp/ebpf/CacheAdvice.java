@@ -35,7 +35,7 @@ final class CacheAdvice {
         return Optional.of(Finding.note(
                         "this node's containers send many packets, and each of them passes the bridge and netfilter",
                         "if no rule of the host must see every packet, start the agent with --ebpf (EBPF=1)"))
-                .filter(note -> wouldHelp);
+                .filter(note -> wouldHelp && !report.declined().contains("ebpf"));
     }
 
     static boolean wouldHelp(NodeReadings readings) {

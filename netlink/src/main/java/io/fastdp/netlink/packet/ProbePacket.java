@@ -42,6 +42,15 @@ public record ProbePacket(
     private static final int TTL = 64;
     private static final byte[] TEXT = " fastdp trace\n".getBytes(US_ASCII);
 
+    /** The first source port of probes. It is above the kernel's default range of ephemeral ports. */
+    public static final int FIRST_PORT = 61_000;
+
+    /** The number of source ports of probes. */
+    public static final int PORTS = 4000;
+
+    /** The first four octets of a DNS query that belongs to a trace: its id, and the flag for recursion. */
+    public static final int LOOKUP_HEADER = 0xfa57_0100;
+
     /** The offset of the {@link #signature} in the header of TCP, UDP or ICMP. */
     public static final int SIGNATURE_OFFSET = 12;
 

@@ -4,9 +4,10 @@ import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** The part of Docker's {@code daemon.json} that concerns fastdp. Immutable. */
-public record DaemonSettings(List<String> dns) implements JsonRecord {
+public record DaemonSettings(List<String> dns, Optional<Boolean> iptables) implements JsonRecord {
     public static DaemonSettings read(byte[] json) throws IOException {
         return JsonField.parse(json).asLenient(DaemonSettings.class);
     }

@@ -281,7 +281,8 @@ public final class ClusterOnPage implements StubAgent {
                         Optional.empty(),
                         List.of(),
                         Optional.of(new RulesStatus("nftables", "")),
-                        true),
+                        true,
+                        List.of()),
                 new AgentStatus.Features(
                                 switch (feature) {
                                     case ISOLATION ->

@@ -35,6 +35,7 @@ import io.fastdp.diagnostics.doctor.reading.NodeReadings;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcReply;
+import io.fastdp.diagnostics.rpc.RpcResult;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
 import io.fastdp.feature.cli.Arguments;
 import io.fastdp.feature.cli.Command;
@@ -216,6 +217,7 @@ public final class DoctorCommand {
             DoctorCoverage coverage,
             NodeVersions versions,
             ListMultimap<Boolean, String> isolating) {
+        List<String> silent = new ArrayList<>();
         try {
             for (RpcReply<Response> reply : replies.get()) {
                 coverage.add(reply);
@@ -224,6 +226,9 @@ public final class DoctorCommand {
                         .flatMap(finding -> finding.toFinding().stream())
                         .forEach(finding -> findings.add(reply.node(), finding));
                 versions.add(reply);
+                if (reply.detail() == RpcResult.Detail.UNACKNOWLEDGED) {
+                    silent.add(reply.node());
+                }
                 if (reply.refusal().isEmpty()) {
                     isolating.put(reply.answer().isolatesSubnets().orElse(false), reply.node());
                 }
@@ -232,6 +237,13 @@ public final class DoctorCommand {
             coverage.addFailedQuery(Futures.cause(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+        // The mesh notices an unplugged host only after its timeout. From then on, that host is not asked.
+        if (!silent.isEmpty()) {
+            findings.add(Finding.of(
+                    Finding.Severity.CRITICAL,
+                    DoctorNote.names(silent) + ": no response at all: it is down or cut off, or its agent hangs",
+                    "check that the host is up and connected, and run `fastdp doctor` there"));
         }
     }
 
@@ -247,6 +259,8 @@ public final class DoctorCommand {
         String root = options.option(Option.DOCTOR_ROOT).orElse(environment.getOrDefault("HOST_ROOT", defaultRoot));
         List<ExternalCheck> external = new ArrayList<>(List.of(new DockerCheck(Path.of(root))));
         kubernetes.map(ApiServerCheck::new).ifPresent(external::add);
+        Features.diagnostics()
+                .forEach(each -> each.clusterCheck(new AgentClient(address)).ifPresent(external::add));
         CniDirectories cni = CniDirectories.of(environment);
         if (kubernetes.isPresent()) {
             ApiServerClient api = new ApiServerClient(kubernetes.get(), timeout.part());

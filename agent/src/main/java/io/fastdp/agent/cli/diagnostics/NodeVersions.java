@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 final class NodeVersions {
     private static final String WEAVE_NET = "Weave Net";
-    /** For a node whose agent does not acknowledge the request, or sends no valid version. */
+    /** For a node whose agent sends no valid version. */
     private static final String UNKNOWN = "unknown";
 
     private static final String THIS_NODE = "this node";
@@ -34,7 +34,7 @@ final class NodeVersions {
         String version = reply.answer().version();
         switch (reply.detail()) {
             case WEAVE_NET -> add(WEAVE_NET, reply.node());
-            case UNACKNOWLEDGED -> add(UNKNOWN, reply.node());
+            case UNACKNOWLEDGED -> {} // That is a finding, and says nothing about a version.
             case NONE -> {
                 if (reply.refusal().isEmpty()) {
                     add(checked(version), reply.node());
@@ -64,7 +64,7 @@ final class NodeVersions {
         StringBuilder text = new StringBuilder("note: " + what() + "\n");
         nodesByVersion.forEach((version, nodes) -> text.append("    ")
                 .append(version)
-                .append(version.equals(UNKNOWN) ? " (the agent does not respond): " : ": ")
+                .append(": ")
                 .append(names.apply(nodes))
                 .append('\n'));
         return text + (areDifferent() ? "    fix: " + ADVICE + "\n" : "");

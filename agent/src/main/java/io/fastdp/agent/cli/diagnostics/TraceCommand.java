@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.diagnostics;
 import io.fastdp.agent.cli.container.ContainerDirectoryFactory;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.controller.bridge.HostResourceNames;
+import io.fastdp.diagnostics.trace.CannotTraceException;
 import io.fastdp.diagnostics.trace.Trace;
 import io.fastdp.diagnostics.trace.TraceFormatter;
 import io.fastdp.diagnostics.trace.Tracer;
@@ -20,8 +21,8 @@ import java.security.SecureRandom;
 import java.util.List;
 
 /**
- * {@code fastdp trace}: predicts the path of a packet and verifies it with a probe packet. The exit status is 0 if the
- * probe arrived and was answered, 1 if not, and 2 if the result is inconclusive.
+ * {@code fastdp trace}: predicts the path of a packet and verifies it with a probe packet. The exit status is 0 if an
+ * application could connect, 1 if not, and 2 if the result is inconclusive.
  * Stateless.
  */
 public final class TraceCommand {
@@ -58,12 +59,21 @@ public final class TraceCommand {
             console.out().print(options.has(Option.JSON) ? page.json() + "\n" : page.text());
             return trace.outcome() == Trace.Outcome.LEFT
                     ? INCONCLUSIVE
-                    : trace.isReached() ? Console.OK : Console.FAILED;
+                    : trace.connects() ? Console.OK : Console.FAILED;
         } catch (UsageException e) {
             console.err().println(e.getMessage());
         } catch (IOException | JsonFieldException e) {
+            if (e instanceof CannotTraceException it && it.isFault()) {
+                return printFault(it, arguments.contains(Option.JSON.toString()));
+            }
             console.failed(String.valueOf(e.getMessage()));
         }
         return INCONCLUSIVE;
+    }
+
+    /** There was no probe, so standard output has no JSON to print. */
+    private int printFault(CannotTraceException fault, boolean isJson) {
+        (isJson ? console.err() : console.out()).println(fault.getMessage());
+        return Console.FAILED;
     }
 }

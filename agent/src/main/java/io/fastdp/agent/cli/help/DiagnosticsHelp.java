@@ -58,13 +58,18 @@ public final class DiagnosticsHelp {
                     .text("""
                             For a multicast group, it shows which interface the sender's routing table chooses, which
                             nodes get a copy, and which containers have joined the group and received the probe.""")
-                    .argument("SOURCE, DESTINATION", ContainerHelp.CONTAINER + " An IP address works too.")
+                    .argument(
+                            "SOURCE, DESTINATION",
+                            ContainerHelp.CONTAINER
+                                    + " It can also be an IP address, a workload such as `deploy/api`, or `NAME@HOST`. DESTINATION can be any name that SOURCE can look up.")
                     .argument("GROUP", "An IPv4 or IPv6 multicast address.")
                     .argument("tcp|udp PORT", """
                             The protocol and destination port of the probe. Default: a ping, or for a group UDP port 9
                             (discard).""")
-                    .exit(0, "The probe arrived and was answered, or it reached all subscribers of the group.")
-                    .exit(1, "The probe was lost or was not answered, or the group has no subscriber.")
+                    .exit(0, "The connection works, or the probe reached all subscribers of the group.")
+                    .exit(
+                            1,
+                            "The connection fails at its name, its Service, the network or the port, or the group has no subscriber.")
                     .exit(2, "The result is inconclusive, or the command failed.")
                     .example("fastdp trace web db tcp 5432")
                     .example("fastdp trace camera 239.1.1.1"),

@@ -44,7 +44,12 @@ record DockerNameServer(InstallHost host, PrintStream out) {
             }
             settings.put(DNS, List.of(address));
             AtomicFile.write(host.path(RECORD), address + "\n");
-            write(settings);
+            try {
+                write(settings);
+            } catch (IOException e) {
+                restoreRecord(written);
+                throw e;
+            }
             return true;
         } catch (IOException e) {
             InstallCheckResult.note(
@@ -52,6 +57,15 @@ record DockerNameServer(InstallHost host, PrintStream out) {
                             fix(address))
                     .print(out);
             return false;
+        }
+    }
+
+    /** A record of a setting that was never written would look like the operator's removal of it, and prevent a retry. */
+    private void restoreRecord(Optional<String> earlier) throws IOException {
+        if (earlier.isPresent()) {
+            AtomicFile.write(host.path(RECORD), earlier.get() + "\n");
+        } else {
+            Files.delete(host.path(RECORD));
         }
     }
 

@@ -91,7 +91,12 @@ public final class LaunchConfigReader {
                 NetworkFlags.of(values).byName(),
                 log,
                 values.shown(),
-                withoutEffect());
+                withoutEffect(),
+                Features.flags()
+                        .filter(flag -> flag.kind() == Flag.Kind.SWITCH && values.isSet(flag) && !values.on(flag))
+                        .map(Flag::flagName)
+                        .sorted()
+                        .toList());
     }
 
     private LogLevel log() throws FlagException {

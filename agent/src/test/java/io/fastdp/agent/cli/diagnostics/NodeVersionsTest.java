@@ -62,11 +62,7 @@ class NodeVersionsTest {
     void aSilentNodeIsNotSaidToDiffer() {
         versions.add(failed("node02", Detail.UNACKNOWLEDGED));
 
-        assertThat(text()).isEqualTo("""
-                note: the nodes may run different versions
-                    0.8.0+g3b79c602: this node
-                    unknown (the agent does not respond): node02
-                """);
+        assertThat(text()).isEmpty();
     }
 
     @Test

@@ -51,6 +51,17 @@ class DockerNameServerTest {
     }
 
     @Test
+    void failedWriteIsTriedAgain() throws IOException {
+        Files.delete(settings.getParent());
+        Files.createFile(settings.getParent());
+        assertThat(docker.adopt(AGENT)).isFalse();
+
+        Files.delete(settings.getParent());
+
+        assertThat(docker.adopt(AGENT)).isTrue();
+    }
+
+    @Test
     void otherSettingsTheLinkAndThePermissionsStay() throws IOException {
         String own = "{\"mtu\":1400,\"labels\":[\"café\"],\"debug\":null,\"builder\":{\"gc\":{\"enabled\":true}}}";
         Path target = Files.writeString(root.resolve("managed.json"), own + "\r\n");

@@ -33,7 +33,7 @@ class MulticastStatusCommandTest {
     void aDockerContainerIsShownByItsName() throws Exception {
         agent.on(ALL, 200, LISTING);
 
-        int status = run(() -> List.of(new ContainerRuntime.Listed(ID, "camera", Set.of(), ID)));
+        int status = run(() -> List.of(new ContainerRuntime.Listed(ID, "camera", Set.of(), ID, false)));
 
         assertThat(status).isZero();
         assertThat(agent.out()).containsPattern("239.1.1.1 +1 +camera \\(10.32.0.2\\) +-\n");

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.doctor.check;
 
+import com.google.common.collect.Lists;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.forwarding.path.FallbackReason;
@@ -13,6 +14,7 @@ import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +58,12 @@ final class ConnectionCheck implements Check {
         readings.agent().problems().stream()
                 .filter(problem -> problem.code() == ProblemCode.VXLAN_NOT_RECEIVED)
                 .forEach(problem -> findings.add(notReceived(problem, readings)));
+        if (!findings.isEmpty() && readings.filter().blocks().isEmpty()) {
+            Severity worst = Collections.min(Lists.transform(findings, Finding::severity));
+            readings.filter().denials().stream()
+                    .limit(1)
+                    .forEach(each -> denied(each, worst, connections).ifPresent(it -> findings.add(0, it)));
+        }
         encryption(connections).ifPresent(findings::add);
         mtu(readings).ifPresent(findings::add);
         return findings;
@@ -96,6 +104,27 @@ final class ConnectionCheck implements Check {
                 "this host's firewall drops " + (rule.incoming() ? "incoming " : "outgoing ") + what,
                 "remove the rule, or insert a rule before it that accepts " + what,
                 rule.place().isEmpty() ? rule.rule() : rule.place() + ": " + rule.rule());
+    }
+
+    /** A default denial is a fault only if connections suffer, because conntrack lets those pass that this node has opened. */
+    private static Optional<Finding> denied(
+            NodeReadings.DefaultDenial denial, Severity severity, List<ConnectionReport> connections) {
+        boolean usesEsp = connections.stream().anyMatch(each -> each.encrypted() || !each.isEstablished());
+        List<String> refused = denial.refused().stream()
+                .filter(each -> usesEsp || !each.equals(NodeReadings.DefaultDenial.ESP))
+                .toList();
+        String commands = refused.stream()
+                .map(each -> each.equals(NodeReadings.DefaultDenial.ESP)
+                        ? "`ufw allow proto esp from any`"
+                        : "`ufw allow " + each + "`")
+                .collect(Collectors.joining(", "));
+        return Optional.of(Finding.of(
+                        severity,
+                        "this host's firewall (" + denial.program() + ") refuses the other nodes' traffic: "
+                                + String.join(", ", refused),
+                        denial.program().equals("ufw") ? "run " + commands : "accept all of these from the other nodes",
+                        denial.rule()))
+                .filter(any -> !refused.isEmpty());
     }
 
     /** Diagnoses an established connection that has fallen back to sleeve. */

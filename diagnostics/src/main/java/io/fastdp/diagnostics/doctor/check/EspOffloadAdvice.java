@@ -28,7 +28,8 @@ final class EspOffloadAdvice {
                 ? "if no firewall rule of the host must see incoming ESP packets, start the agent with --esp-offload (ESP_OFFLOAD=1)"
                 : "check the line ESPOffload of `fastdp status`; unless the host blacklists the module on purpose, install it and restart the agent";
         return report.router().connections().stream()
-                .filter(EspOffloadAdvice::usesIpsec)
+                .filter(connection ->
+                        usesIpsec(connection) && !report.declined().contains("esp-offload"))
                 .map(connection -> IpVersion.of(connection.address().startsWith("[")))
                 .distinct()
                 .filter(lacksModule)

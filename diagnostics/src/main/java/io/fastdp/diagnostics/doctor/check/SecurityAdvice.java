@@ -22,6 +22,7 @@ final class SecurityAdvice {
         if (report.host().isPresent()
                 && report.isolation().isEmpty()
                 && report.mode().isEmpty()
+                && !report.declined().contains("isolate-subnets")
                 && mayUseSubnets(report, pods)) {
             notes.add(Finding.note(
                     "containers of different subnets can hear each other",

@@ -80,7 +80,8 @@ public final class FirewallReader {
                                     peers,
                                     Optional.of(filter).filter(any -> rulesIntact),
                                     root));
-            NodeTraffic traffic = new NodeTraffic(route, connections, new ArrayList<>(), new ArrayList<>());
+            NodeTraffic traffic =
+                    new NodeTraffic(route, connections, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
             traffic.evaluate(
                     new NodeTrafficBlockFinder(filter, meshPort),
                     peers.isEmpty() && ipv6Peers.isEmpty() ? List.of(PLACEHOLDER_PEER) : peers);
@@ -103,7 +104,8 @@ public final class FirewallReader {
                     cuts,
                     servicesOfIpv6,
                     clusterCidrs,
-                    traffic.routes());
+                    traffic.routes(),
+                    traffic.denials());
         }
     }
 
@@ -127,7 +129,8 @@ public final class FirewallReader {
             RouteNetlink route,
             List<ConnectionReport> connections,
             List<BlockingRule> blocks,
-            List<TunnelRoute> routes) {
+            List<TunnelRoute> routes,
+            List<NodeReadings.DefaultDenial> denials) {
         void evaluate(NodeTrafficBlockFinder finder, List<InetAddress> peers) throws IOException {
             for (InetAddress peer : peers.subList(0, Math.min(MAX_PEERS, peers.size()))) {
                 NodeTrafficBlockFinder.Path path = pathTo(peer);
@@ -135,6 +138,7 @@ public final class FirewallReader {
                         .filter(block -> !blocks.contains(block))
                         .forEach(blocks::add);
                 routes.add(finder.route(path));
+                finder.defaultDenial(path).ifPresent(denials::add);
             }
         }
 

@@ -201,6 +201,16 @@ public record NodeReadings(
     public record BlockingRule(String protocol, int port, boolean incoming, String place, String rule) {}
 
     /**
+     * A firewall that denies incoming traffic by default, and lacks exceptions for that of other nodes.
+     *
+     * @param refused the ports, such as {@code 6783/tcp}, and {@link #ESP}
+     * @param rule the place and text of the catch-all rule
+     */
+    public record DefaultDenial(String program, List<String> refused, String rule) {
+        public static final String ESP = "ESP";
+    }
+
+    /**
      * What this host does to the VXLAN packets for a peer, apart from filtering them.
      *
      * @param natRule the place and text of a rule that translates them
@@ -227,7 +237,8 @@ public record NodeReadings(
             List<Blockage> cuts,
             boolean ipv6Services,
             List<IpPrefix> clusterCidrs,
-            List<TunnelRoute> tunnelRoutes) {}
+            List<TunnelRoute> tunnelRoutes,
+            List<DefaultDenial> denials) {}
 
     /**
      * The kernel's settings and counters.

@@ -2,8 +2,10 @@ package io.fastdp.diagnostics.doctor.reading;
 
 import static io.fastdp.netlink.IpProtocols.ESP;
 
+import com.google.common.collect.Maps;
 import io.fastdp.controller.offload.EspOffload;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.BlockingRule;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.DefaultDenial;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.TunnelRoute;
 import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
@@ -17,7 +19,9 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -27,13 +31,16 @@ import java.util.Set;
  * packets of sleeve (the user-space overlay), VXLAN and ESP. Immutable.
  *
  * <p>Only rules that specifically target this traffic are reported. A catch-all rule, such as a default deny, is
- * ignored because it may be correct; the state of the connections shows whether it is.
+ * reported apart, because it may be correct; the state of the connections shows whether it is.
  */
 public final class NodeTrafficBlockFinder {
     /** A protocol and a port that nodes do not use. A rule that drops these as well is a catch-all rule. */
     private static final int AH = 51;
 
     private static final int DISCARD = 9;
+
+    /** The rule with which ufw denies is the policy of iptables' own chain, so only its other chains give it away. */
+    private static final String UFW_CHAIN = "ufw-before-input";
 
     private final FirewallSimulator filter;
     private final int meshPort;
@@ -103,6 +110,25 @@ public final class NodeTrafficBlockFinder {
             add(found, "ESP", 0, incoming, blocked(path, ESP, 0, incoming));
         }
         return found;
+    }
+
+    /** Returns what a catch-all rule refuses of the incoming traffic on this path, if it refuses any. */
+    Optional<DefaultDenial> defaultDenial(Path path) {
+        Map<String, Optional<Refusal>> refusals = new LinkedHashMap<>();
+        refusals.put(meshPort + "/tcp", refusal(path, IpProtocols.TCP, meshPort, true));
+        refusals.put(meshPort + "/udp", refusal(path, IpProtocols.UDP, meshPort, true));
+        refusals.put((meshPort + 1) + "/udp", refusal(path, IpProtocols.UDP, meshPort + 1, true));
+        refusals.put(
+                DefaultDenial.ESP, isDecryptedBeforeFirewall(path) ? Optional.empty() : refusal(path, ESP, 0, true));
+        return refusal(path, IpProtocols.UDP, DISCARD, true)
+                .map(catchAll -> new DefaultDenial(
+                        catchAll.name().program().equals(FirewallRuleDescription.IPTABLES) && filter.hasChain(UFW_CHAIN)
+                                ? "ufw"
+                                : catchAll.name().program(),
+                        List.copyOf(
+                                Maps.filterValues(refusals, Optional::isPresent).keySet()),
+                        catchAll.name().text()))
+                .filter(it -> !it.refused().isEmpty());
     }
 
     /** Returns what else happens to the VXLAN packets that leave on this path. */

@@ -225,7 +225,7 @@ public final class SimulatedReadings {
                         features),
                 List.of(pod),
                 duplicates,
-                new Filter(rules, blocks, services, cuts, false, clusterCidrs, List.of()),
+                new Filter(rules, blocks, services, cuts, false, clusterCidrs, List.of(), List.of()),
                 refusals,
                 new Host(settings, grown, neighbours),
                 files,

@@ -32,7 +32,7 @@ final class UpcallReader implements AutoCloseable {
      */
     private static final double MAX_RATE = 5_000;
 
-    /** Bounds the count of senders while nobody takes it. */
+    /** Limits the number of counted senders if the counts are not collected. */
     private static final int MAX_SENDERS = 20_000;
 
     private final UpcallSocket socket;

@@ -6,9 +6,11 @@ import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
 import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
 
 import com.google.common.base.Ascii;
+import com.google.common.primitives.Ints;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.conntrack.TrackedConnection;
@@ -315,7 +317,7 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     }
 
     /**
-     * Skips broadcast, multicast, the probes of the other protocols, and TCP packets other than SYN. Conntrack also creates entries for TCP connections
+     * Skips broadcast, multicast, a trace's other probes and lookups, and TCP packets other than SYN. Conntrack also creates entries for TCP connections
      * that it first sees in mid-stream, and their direction may be reversed.
      */
     private static List<NftRule> exclusions() {
@@ -324,6 +326,16 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                 skipProbe(IpProtocols.UDP),
                 skipProbe(IpProtocols.ICMP),
                 skipProbe(IpProtocols.ICMPV6),
+                NftRule.builder()
+                        .is(
+                                PacketField.transport(HeaderLengths.UDP_HEADER, Integer.BYTES),
+                                FieldValue.of(Ints.toByteArray(ProbePacket.LOOKUP_HEADER)))
+                        .is(PROTOCOL, u8(IpProtocols.UDP))
+                        .isBetween(
+                                PacketField.SOURCE_PORT,
+                                FieldValue.be16(ProbePacket.FIRST_PORT),
+                                FieldValue.be16(ProbePacket.FIRST_PORT + ProbePacket.PORTS))
+                        .accept(),
                 tcp(NftRule.builder())
                         .isNot(TCP_FLAGS.and(u8(SYN | ACK)), u8(SYN))
                         .accept());

@@ -8,8 +8,11 @@ import io.fastdp.policy.model.DomainName;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The source or destination of a connection that the user wants explained, resolved from a pod name or an IP address.
@@ -29,7 +32,7 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
     /**
      * Resolves the user's argument.
      *
-     * @param text {@code namespace/name} or {@code name} of a pod, or an address
+     * @param text {@code namespace/name} or {@code name} of a pod, a {@link WorkloadName}, or an address
      * @throws InvalidQueryException no pod has the name, several have it, or the pod has no address
      */
     static ConnectionEndpoint find(String text, PolicyEvaluator evaluator) {
@@ -37,7 +40,8 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
         if (address.isPresent()) {
             return at(address.get(), evaluator);
         }
-        List<Pod> found = evaluator.pods(pod -> isNamed(pod.name(), text));
+        List<Pod> named = evaluator.pods(pod -> isNamed(pod.name(), text));
+        List<Pod> found = named.isEmpty() ? ofWorkload(text, evaluator) : named;
         if (found.size() > 1) {
             throw new InvalidQueryException("several pods are named " + text + ": " + names(found));
         }
@@ -60,6 +64,25 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
         return new ConnectionEndpoint(Optional.of(pod), pod.addresses());
     }
 
+    /** Returns one pod of a workload for each namespace that has it. A pod of this node comes first. */
+    private static List<Pod> ofWorkload(String text, PolicyEvaluator evaluator) {
+        for (WorkloadName workload : WorkloadName.parse(text)) {
+            Map<String, Pod> chosen = new TreeMap<>();
+            evaluator
+                    .pods(pod ->
+                            workload.matches(pod.name()) && !pod.addresses().isEmpty())
+                    .stream()
+                    .filter(pod -> pod.active()
+                            || evaluator.nodeAt(pod.addresses().get(0)).isPresent())
+                    .sorted(Comparator.comparing((Pod pod) -> !pod.node().equals(evaluator.node())))
+                    .forEach(pod -> chosen.putIfAbsent(pod.name().namespace(), pod));
+            if (!chosen.isEmpty()) {
+                return List.copyOf(chosen.values());
+            }
+        }
+        return List.of();
+    }
+
     /** As {@link #find}. For a source with rules by name, the text may also be a domain name that it has looked up. */
     static ConnectionEndpoint findDestination(String text, ConnectionEndpoint source, PolicyEvaluator evaluator) {
         Optional<DomainName> domain = DomainName.parse(text)
@@ -71,6 +94,9 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
             return find(text, evaluator);
         }
         List<InetAddress> addresses = evaluator.addressesOf(client.get(), domain.get());
+        if (addresses.isEmpty() && !ofWorkload(text, evaluator).isEmpty()) {
+            return find(text, evaluator);
+        }
         if (addresses.isEmpty()) {
             throw new InvalidQueryException("no pod is named \"" + text + "\", and node " + evaluator.node()
                     + " has seen no DNS answer for that name to " + client.get() + ": let the pod look it up first. "

@@ -1,11 +1,13 @@
 package io.fastdp.policy.explain;
 
+import com.google.common.math.IntMath;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ClusterMatch;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.Protocol;
+import java.math.RoundingMode;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +15,9 @@ import java.util.Optional;
 /** Checks for a common mistake: policies that allow a pod's connections, but not the DNS queries that precede them. Pure. */
 final class DnsAccess {
     private static final int DNS_PORT = 53;
+
+    /** Each sample takes a pass over all pods. */
+    private static final int MAX_SAMPLES = 20;
 
     private DnsAccess() {}
 
@@ -45,6 +50,21 @@ final class DnsAccess {
                         .map(policy -> "blocked by the " + side.type() + " policy " + policy))
                 .map(why ->
                         client.name() + " cannot resolve names: its queries to the cluster's DNS server are " + why);
+    }
+
+    /** Says why no pod outside {@code kube-system} can resolve names, if that is so. A few isolated pods may be intended. */
+    static Optional<String> blockedForAll(PolicyEvaluator evaluator) {
+        List<Pod> clients = evaluator.pods(pod -> pod.active()
+                && !pod.addresses().isEmpty()
+                && !pod.name().namespace().equals("kube-system"));
+        Optional<String> example = Optional.empty();
+        for (int i = 0; i < clients.size(); i += IntMath.divide(clients.size(), MAX_SAMPLES, RoundingMode.CEILING)) {
+            example = blocked(clients.get(i), clients.get(i).addresses().get(0), evaluator);
+            if (example.isEmpty()) {
+                break;
+            }
+        }
+        return example;
     }
 
     private static boolean isSystemPod(Pod pod, String app) {

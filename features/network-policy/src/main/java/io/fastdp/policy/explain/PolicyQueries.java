@@ -1,5 +1,6 @@
 package io.fastdp.policy.explain;
 
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.conntrack.ConntrackReader;
 import io.fastdp.policy.conntrack.TrackedFlow;
@@ -48,6 +49,17 @@ public final class PolicyQueries {
     public CompletionStage<PolicyReport> isolation(boolean all) {
         return ask(evaluator -> PodIsolationReport.answer(all, evaluator, policies.status()));
     }
+
+    /** Returns a sentence about one pod if policies keep all pods from DNS, and otherwise a blank text. */
+    public CompletionStage<PolicyReport> dnsOutage() {
+        // Without policies, a query would start the watch of all pods for nothing.
+        CompletionStage<Optional<String>> found = policies.status().policies() == 0
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : ask(DnsAccess::blockedForAll);
+        return found.thenApply(why -> new PolicyReport(why.orElse(""), new DnsOutage(why)));
+    }
+
+    private record DnsOutage(Optional<String> example) implements JsonRecord {}
 
     /**
      * Explains whether a connection is possible.

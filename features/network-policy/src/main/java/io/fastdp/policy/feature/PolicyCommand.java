@@ -1,6 +1,6 @@
 package io.fastdp.policy.feature;
 
-import com.google.common.net.InetAddresses;
+import com.google.common.base.CharMatcher;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
@@ -95,7 +95,7 @@ public final class PolicyCommand {
         form.put("port", List.of(options.words().get(2)));
         if (options.has(PolicySyntax.THROUGH_SERVICE)) {
             form.put("service", List.of("true"));
-        } else if (InetAddresses.isInetAddress(options.words().get(1))
+        } else if (CharMatcher.anyOf(".:").matchesAnyOf(options.words().get(1))
                 && NetAdminCapability.isGiven()
                 && isForwarded(form)) {
             form.put("translated", List.of("true"));

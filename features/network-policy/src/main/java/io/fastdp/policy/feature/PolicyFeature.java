@@ -3,6 +3,7 @@ package io.fastdp.policy.feature;
 import com.google.common.base.Splitter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.feature.Feature;
 import io.fastdp.feature.FeatureCommands;
@@ -10,6 +11,7 @@ import io.fastdp.feature.FeatureContext;
 import io.fastdp.feature.FeatureDiagnostics;
 import io.fastdp.feature.Node;
 import io.fastdp.feature.cli.Command;
+import io.fastdp.feature.client.AgentClient;
 import io.fastdp.feature.flag.FeatureFlag;
 import io.fastdp.feature.flag.Flag;
 import io.fastdp.feature.flag.FlagException;
@@ -131,6 +133,11 @@ public final class PolicyFeature implements Feature<PolicyOptions, PolicyStatus>
             @Override
             public Optional<Long> policyDrops() {
                 return PolicyCounters.drops();
+            }
+
+            @Override
+            public Optional<ExternalCheck> clusterCheck(AgentClient agent) {
+                return Optional.of(new DnsOutageCheck(agent));
             }
         };
     }

@@ -25,10 +25,12 @@ import java.util.regex.Pattern;
  */
 public record PolicyHandler(PolicyQueries queries, ConnectionHistory history) {
     private static final String CHECK = "/policy/check";
+    static final String DNS = "/policy/dns";
     private static final String EXPLAIN = "/policy/explain";
 
     static final List<HttpPath> SERVED = List.of(
-            new HttpPath(Pattern.compile("/policy|" + EXPLAIN), HttpPath.Kind.CONTROL, ApiResponse.notFound()),
+            new HttpPath(
+                    Pattern.compile("/policy|" + EXPLAIN + "|" + DNS), HttpPath.Kind.CONTROL, ApiResponse.notFound()),
             new HttpPath(Pattern.compile(CHECK), HttpPath.Kind.QUERY, ApiResponse.notFound()));
 
     public CompletionStage<ApiResponse> answer(ApiRequest request) {
@@ -46,6 +48,7 @@ public record PolicyHandler(PolicyQueries queries, ConnectionHistory history) {
     private CompletionStage<PolicyReport> ask(ApiRequest request) {
         return switch (request.path()) {
             case CHECK -> check(request);
+            case DNS -> queries.dnsOutage();
             case EXPLAIN ->
                 queries.connection(
                         request.required("source"),

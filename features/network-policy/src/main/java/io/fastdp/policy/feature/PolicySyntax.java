@@ -49,7 +49,7 @@ final class PolicySyntax {
                         "If the agents run with `--flows`, `check` also judges the history of all nodes, which `suggest` needs.")
                 .argument(
                         "SOURCE, DESTINATION",
-                        "A pod as `NAMESPACE/NAME` or `NAME`, or an IP address. If the source has rules by name, the destination can be a domain name that it has looked up.")
+                        "A pod as `NAMESPACE/NAME` or `NAME`, a workload such as `deploy/api`, or an IP address. If the source has rules by name, the destination can be a domain name that it has looked up.")
                 .argument("PORT", """
                             A port such as `80` or `53/udp`, the name of a port of the destination pod, or `icmp`.""")
                 .argument("FILE", "A manifest in YAML or JSON, or `-` for standard input.")

@@ -133,7 +133,7 @@ class PolicyQueriesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "web, db-0, 80, no pod is named \"web\"; there is shop/web-0",
+        "we, db-0, 80, no pod is named \"we\"; there is shop/web-0",
         "example.com, db-0, 80, anything else must be given by its address",
         "web-0, same-0, 80, 'several pods are named same-0: shop/same-0, test/same-0'",
         "web-0, new-0, 80, pod shop/new-0 has no address yet",
@@ -151,6 +151,29 @@ class PolicyQueriesTest {
         assertThatThrownBy(() -> explain(source, destination, port))
                 .hasCauseInstanceOf(InvalidQueryException.class)
                 .hasMessageContaining(answer);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "api, api-7d9f8b6c5-x7k2p",
+        "shop/api, api-7d9f8b6c5-x7k2p",
+        "deploy/api, api-7d9f8b6c5-x7k2p",
+        "shop/deployment/api, api-7d9f8b6c5-x7k2p",
+        "api.shop, api-7d9f8b6c5-x7k2p",
+        "api.shop.svc.cluster.local, api-7d9f8b6c5-x7k2p",
+        "backup, backup-29980800-b5n6r",
+        "sts/db, db-0",
+        "db-0.db, db-0",
+        "db-0.db.shop.svc, db-0",
+        "pod/db-0, db-0"
+    })
+    void workloadStandsForOneOfItsPodsPreferablyALocalOne(String name, String pod) {
+        cluster.pod("shop", "api-7d9f8b6c5-b5n6r", "n2", "10.32.0.8");
+        cluster.pod("shop", "api-7d9f8b6c5-x7k2p", "n1", "10.32.0.9");
+        cluster.pod("shop", "api-gateway-7d9f8b6c5-b5n6r", "n1", "10.32.0.10");
+        cluster.pod("shop", "backup-29980800-b5n6r", "n1", "10.32.0.11");
+
+        assertThat(explain("web-0", name, "80").replaceAll("\\s+", " ")).contains(" to shop/" + pod + " (");
     }
 
     @ParameterizedTest

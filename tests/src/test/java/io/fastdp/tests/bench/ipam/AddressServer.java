@@ -104,7 +104,8 @@ final class AddressServer {
                             Optional.empty(),
                             List.of(),
                             Optional.empty(),
-                            true),
+                            true,
+                            List.of()),
                     none.features());
         }
     }

@@ -72,6 +72,37 @@ class PathIncidentsIT {
         }
     }
 
+    /** These are the essential rules of {@code ufw enable}. */
+    @Test
+    void defaultDenialIsNamedWithAllItsPorts() {
+        try (NodePair pair = NodePair.start()) {
+            Node node = pair.cluster().node(1);
+            node.run("sh", "-ec", """
+                    iptables -N ufw-before-input; iptables -A INPUT -j ufw-before-input; iptables -A ufw-before-input -i lo -j ACCEPT
+                    iptables -A ufw-before-input -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT; iptables -P INPUT DROP""").orFail();
+
+            awaitFirstFinding(
+                    node,
+                    "\\w+: this host's firewall \\(ufw\\) refuses .*6783/tcp, 6783/udp, 6784/udp.*ufw allow 6784/udp.*");
+        }
+    }
+
+    @Test
+    void doctorBeginsWithAHostThatWasJustUnplugged() {
+        try (Cluster cluster = Cluster.start(2)) {
+            Lab.ip("link set %s down", cluster.node(2).underlayPort());
+
+            CommandResult doctor = cluster.node(1)
+                    .fastdp("doctor", "--host-root=" + cluster.node(1).lab().directory("host"));
+
+            assertThat(doctor.output().lines().findFirst().orElse(""))
+                    .as(doctor::toString)
+                    .startsWith("critical: ")
+                    .contains("node02", "down");
+            assertThat(doctor.output()).doesNotContain("versions");
+        }
+    }
+
     @Test
     void doctorBeginsWithTheDeadNode() {
         try (Cluster cluster = Cluster.start(3)) {

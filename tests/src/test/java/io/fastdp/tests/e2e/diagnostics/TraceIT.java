@@ -90,7 +90,8 @@ class TraceIT {
                                     false)
                             .trace();
 
-                    assertThat(trace).containsEntry("agrees", true).containsEntry("status", 0);
+                    assertThat(trace).containsEntry("agrees", true);
+                    assertThat(trace.get("outcome")).isIn("refused by end", "arrived");
                     assertThat(trace).doesNotContainKey("notSeen");
                     Matcher step = CHOICE.matcher(trace.get("steps") + "");
                     assertThat(step.find()).as(trace.toString()).isTrue();

@@ -133,11 +133,18 @@ record TraceScenario(
         }
         boolean fits = Boolean.TRUE.equals(traced.get("agrees"))
                 && JsonTrees.objects(traced, "steps").stream().allMatch(this::isCounted)
-                && traced.get("status").equals(arrives ? 0 : 1);
+                && isReached(traced) == arrives
+                && traced.get("status").equals(arrives && !traced.get("outcome").equals("refused by end") ? 0 : 1);
         return fits
                 ? Optional.empty()
                 : Optional.of(this + (arrives ? " arrives" : " does not arrive") + "\n"
                         + new String(Json.write(traced), StandardCharsets.UTF_8));
+    }
+
+    /** No program listens during a trace, so a refusal shows that the probe has arrived. */
+    private boolean isReached(Map<String, Object> traced) {
+        return List.of("answered", "refused by end").contains(traced.get("outcome"))
+                || (protocol.equals("udp") && traced.get("outcome").equals("arrived"));
     }
 
     /** Whether the kernel has counted the packet where it was seen, and where a rule or policy was to end it. */

@@ -83,7 +83,7 @@ class RealKubernetesDefaultDenialIT {
         useApplication();
 
         String output = guide.from("Look").before("Add a workload").blocks().stream()
-                .map(block -> terminal.paste(block.commands()))
+                .map(block -> terminal.paste("{ " + block.commands() + "} 2>&1"))
                 .collect(Collectors.joining());
 
         System.out.print(output + terminal.paste("cat shop.yaml"));
@@ -145,7 +145,7 @@ class RealKubernetesDefaultDenialIT {
                         .contains(port);
             });
             String output = section.blocks().stream()
-                    .map(block -> terminal.paste(block.commands()))
+                    .map(block -> terminal.paste("{ " + block.commands() + "} 2>&1"))
                     .collect(Collectors.joining());
             System.out.print(output);
             assertThat(output).containsPattern("now allowed: shop/reports to .*, port " + port);

@@ -28,7 +28,7 @@ class RealKubernetesPluginIT {
             kubectl apply -f deploy/fastdp.yaml
             kubectl -n kube-system patch daemonset/weave-net --patch 'spec: {template: {spec: {containers: [{name: sidecar, image: "%1$s"}]}}}'
             kubectl create namespace shop
-            kubectl create clusterrole reader --verb=get,list --resource=pods,services,endpointslices
+            kubectl create clusterrole reader --verb=get,list --resource=pods,services,endpointslices,deployments
             kubectl create clusterrolebinding reader --clusterrole=reader --user=oncall
             kubectl -n kube-system create role exec --verb=create --resource=pods/exec
             kubectl -n kube-system create rolebinding exec --role=exec --user=oncall
@@ -37,6 +37,8 @@ class RealKubernetesPluginIT {
                 kubectl -n shop run ${each%%:*} --image=%1$s --overrides='{"spec": {"nodeName": "node0'${each#*:}'"}}'
             done
             kubectl -n shop run proxy --image=%1$s --overrides='{"spec": {"nodeName": "node02", "hostNetwork": true}}'
+            kubectl -n shop create deployment gateway --image=%1$s
+            kubectl -n shop rollout status deployment/gateway
             kubectl -n shop expose pod db --port=5432 --target-port=15432
             kubectl -n shop expose pod db --name=peers --cluster-ip=None
             kubectl -n shop create service clusterip empty --tcp=80,443
@@ -73,7 +75,7 @@ class RealKubernetesPluginIT {
                 "the Service",
                 Lab.COMMAND_LIMIT,
                 () -> plugin("trace web svc/db"),
-                () -> plugin("trace web svc/db").endsWith("status 0\n"));
+                () -> plugin("trace web svc/db").contains("arrives, but no program listens"));
     }
 
     @AfterAll
@@ -90,17 +92,23 @@ class RealKubernetesPluginIT {
             status connections --node node02         | 0 | On node02:.*established.*node01
             doctor --node node02 --json              | . | "findings"
             verify                                   | 0 | The two nodes reach each other
-            trace web svc/db tcp 5432                | 0 | On node01:.*forwards it to shop/db.*shop/only-web
+            trace web svc/db tcp 5432                | 1 | On node01:.*forwards it to shop/db.*shop/only-web
             trace pod/other svc/shop/db              | 1 | is lost: .*isolated by shop/only-web
             -n shop trace proxy web                  | 0 | On node02:.*this host
             trace $DB web                            | 0 | On node02:.*shop/db
             trace db web                             | 0 | On node02:.*is answered
             trace shop/web shop/other -n default     | 0 | is answered
-            trace web svc/peers tcp 15432            | 0 | is headless.*arrives
-            trace web svc/empty tcp 80               | 1 | has no pod for that service
+            trace web svc/peers tcp 15432            | 1 | is headless.*arrives
+            trace web svc/empty tcp 80               | 1 | has the selector app=empty, which matches no pod
+            trace web db.shop                        | 1 | targetPort is 15432/tcp
+            trace deploy/gateway web                 | 0 | Using the pod shop/gateway-.*is answered
+            policy explain shop/gateway db.shop 5432 | 1 | blocked: shop/gateway-
+            ps --names                               | 0 | On node01:.*shop/web.*On node02:.*shop/db
+            events --since 1h                        | 0 | INFO
+            version                                  | 0 | fastdp \\d
             trace web svc/empty                      | 2 | ports of the Service shop/empty: 80/tcp 443/tcp
             trace web 10.96.0.1                      | 2 | is in a Service range
-            trace web db.shop.svc.cluster.local      | 0 | targetPort is 15432/tcp
+            trace web db.shop.svc.cluster.local      | 1 | targetPort is 15432/tcp
             trace web other -v 1 --as-uid=7          | 0 | is answered
             drops web svc/db tcp 5432 --time 1s      | 2 | one pod of the Service.*On node01:.*not seen:
             trace svc/db web                         | 2 | can only be the destination
@@ -108,9 +116,9 @@ class RealKubernetesPluginIT {
             policy                                   | 0 | On node01:.*On node02:.*ingress: only-web
             policy explain web svc/db 5432           | 0 | allowed: .*15432/tcp.*shop/only-web
             policy explain other db 15432            | 1 | blocked:
-            policy explain web svc/empty 80          | 2 | has no ready pod
+            policy explain web svc/empty 80          | 2 | matches no pod
             policy explain web 10.96.0.1 443         | 2 | unknown: .* Service
-            policy check policy.json                 | 0 | On node01:.*shop.*On node02:
+            policy check policy.json                 | 0 | On node01:.*shop.*On node02:.*Verdict for the cluster: allowed
             capture web svc/db --time 1s             | 0 | is a Service.*fastdp-capture-.*pcapng
             capture web -w policy.json               | 2 | already exists
             status --node node09                     | 2 | no agent runs on a node named node09

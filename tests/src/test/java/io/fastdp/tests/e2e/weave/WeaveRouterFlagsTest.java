@@ -107,6 +107,7 @@ class WeaveRouterFlagsTest {
                 Map.of(),
                 config.logLevel(),
                 Collections.emptySortedMap(),
+                List.of(),
                 List.of());
     }
 

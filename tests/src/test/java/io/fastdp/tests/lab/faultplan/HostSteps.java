@@ -126,7 +126,7 @@ final class HostSteps {
         cluster.traffic().allowLoss(host);
     }
 
-    /** Without a password, the members must be told to admit a removed host again. */
+    /** Without a password, a removed host can rejoin only after {@code fastdp connect} on a member. */
     void readmit() {
         for (Host returning : withoutState) {
             cluster.peersOf(returning).stream()
