@@ -89,7 +89,8 @@ final class Obstacles {
                             + ", but only its node translates the addresses of Services",
                     "route the Service range through " + pod.device()));
         }
-        if (trace.observed().isSeen(new CapturePoint(CapturePoint.Site.SOURCE, hop.device(), true))) {
+        CapturePoint exit = new CapturePoint(CapturePoint.Site.SOURCE, hop.device(), true);
+        if (trace.observed().isSeen(exit)) {
             return Optional.empty();
         }
         var packet = new SyntheticPacket(
@@ -110,7 +111,7 @@ final class Obstacles {
                         "change that rule, which a sidecar such as a VPN client may have added")));
         if (refusal.isPresent()
                 || hop.mac().isPresent()
-                || trace.end().isPresent()
+                || !trace.predicted().places().contains(exit)
                 || hop.address().equals(question.destination())) {
             return refusal;
         }

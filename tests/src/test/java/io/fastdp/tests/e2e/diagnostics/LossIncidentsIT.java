@@ -183,7 +183,7 @@ class LossIncidentsIT extends IncidentFixture {
     void nobodyListensOnTheUdpPort() throws IOException {
         assertFirstLine(
                 traceServer("udp", 53),
-                0,
+                1,
                 "no program listens at that port: shop/server\\d+ listens on 5001/udp, 5002/udp");
         scene.traffic.send(53, 100);
         assertOnlyCause(scene.drops(), "shop/server.* UDP port on which no program listens");
@@ -238,7 +238,7 @@ class LossIncidentsIT extends IncidentFixture {
     @Test
     void serverListensOnlyOnLoopback() {
         assertFirstLine(
-                traceServer("tcp", LOOPBACK), 0, "arrives, but shop/server\\d+ listens on 5003/tcp only at 127.0.0.1");
+                traceServer("tcp", LOOPBACK), 1, "arrives, but shop/server\\d+ listens on 5003/tcp only at 127.0.0.1");
     }
 
     @Test
@@ -247,7 +247,7 @@ class LossIncidentsIT extends IncidentFixture {
 
         assertFirstLine(
                 scene.trace(SERVICE, "tcp", 80),
-                0,
+                1,
                 "targetPort is 8080/tcp, and shop/server\\d+ listens on 5001/tcp, 5002/tcp$");
     }
 

@@ -118,7 +118,7 @@ class TraceIT {
                 assertThat(trace.status()).as(trace.toString()).isEqualTo(1);
                 assertThat(trace.output())
                         .contains(": is rejected: " + mode
-                                + " has no pod for that service\nTo do: 'kubectl get endpointslices'");
+                                + " has no pod for that service\nTo do: compare the Service's selector");
             }
         }
     }
