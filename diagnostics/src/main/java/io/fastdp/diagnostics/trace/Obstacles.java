@@ -19,11 +19,12 @@ import java.util.Optional;
 final class Obstacles {
     private Obstacles() {}
 
-    static List<Obstacle> of(Trace trace, AgentQueries agent, NetlinkKernel kernel) throws IOException {
+    static List<Obstacle> of(NameStep.Result lookup, Trace trace, AgentQueries agent, NetlinkKernel kernel)
+            throws IOException {
         TraceContext context = trace.context();
         InetAddress backend = context.target().address().getAddress();
         String name = trace.targetName();
-        List<Obstacle> found = new ArrayList<>();
+        List<Obstacle> found = new ArrayList<>(lookup.obstacle().stream().toList());
         if (!trace.isReached() && context.source().pod().isPresent()) {
             atSource(trace, context.source().pod().get(), kernel).ifPresent(found::add);
         }

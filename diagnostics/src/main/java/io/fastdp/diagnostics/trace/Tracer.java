@@ -7,6 +7,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.GuestReport;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.trace.EndpointResolver.Endpoint;
@@ -19,13 +20,13 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * Implements {@code fastdp trace}: predicts a packet's path, sends a probe packet, and records where it is seen on this
@@ -129,15 +130,7 @@ public final class Tracer {
         Stopwatch reading = Stopwatch.createStarted();
         try (TraceContextReader reader = new TraceContextReader(kernel, agent, directory, defaults)) {
             Endpoint named = reader.source(source, destination);
-            NameStep.Result lookup = reader.destination(
-                    destination,
-                    named,
-                    server -> trace(
-                            source,
-                            InetAddresses.toAddrString(server),
-                            IpProtocols.UDP,
-                            ContainerResolver.DNS_PORT,
-                            0));
+            NameStep.Result lookup = reader.destination(destination, named, server -> traceQuery(source, server));
             Endpoint to = lookup.destination();
             Endpoint from = reader.withRoutedAddress(named, to);
             TracedConnection question = new TracedConnection(from.address(), to.address(), protocol, port);
@@ -154,11 +147,7 @@ public final class Tracer {
                     .filter(backend -> !backend.equals(context.target().address()));
             // A service may have chosen a different backend than the first.
             TraceContext read = chosen.isPresent() ? reader.read(question, from, to, chosen) : context;
-            boolean isTunnelled = first.observed().isMasqueraded(question)
-                    && read.direct()
-                            .leg()
-                            .filter(leg -> !leg.evenIfMasqueraded())
-                            .isPresent();
+            boolean isTunnelled = leavesDirectRoute(read, first.observed());
             TraceContext sent =
                     isTunnelled ? read.with(DirectRoute.tunnel("the host masquerades it", DirectRoute.MAX_TTL)) : read;
             Attempt attempt =
@@ -181,12 +170,7 @@ public final class Tracer {
                     ends ? Optional.empty() : remoteTrace,
                     reader.agent()
                             .fixedPods(from.address(), known.target().address().getAddress()),
-                    reader.agent()
-                            .report()
-                            .flatMap(AgentReport::guests)
-                            .flatMap(guests -> known.destinationMac()
-                                    .map(MacAddress::toString)
-                                    .map(guests::about)),
+                    guestAt(reader, known),
                     reader.agent().unreachableNode(known),
                     losses.read(known, observed)
                             .plus(remoteTrace.map(RemoteTrace::losses).orElse(ProbeLosses.NONE)),
@@ -196,10 +180,29 @@ public final class Tracer {
                     repeats > 0 && !trace.agrees() && !isSamePath(read, reader.read(question, from, to, chosen));
             return isOutdated
                     ? trace(source, destination, protocol, port, repeats - 1)
-                    : trace.with(Stream.concat(
-                                    lookup.obstacle().stream(), Obstacles.of(trace, reader.agent(), kernel).stream())
-                            .toList());
+                    : trace.with(Obstacles.of(lookup, trace, reader.agent(), kernel));
         }
+    }
+
+    private Trace traceQuery(String source, InetAddress nameServer) throws IOException {
+        return trace(source, InetAddresses.toAddrString(nameServer), IpProtocols.UDP, ContainerResolver.DNS_PORT, 0);
+    }
+
+    /** Whether the host has masqueraded a probe, which therefore takes the tunnel. */
+    private static boolean leavesDirectRoute(TraceContext context, ObservedPath observed) {
+        return observed.isMasqueraded(context.question())
+                && context.direct()
+                        .leg()
+                        .filter(leg -> !leg.evenIfMasqueraded())
+                        .isPresent();
+    }
+
+    private static Optional<GuestReport> guestAt(TraceContextReader reader, TraceContext context) {
+        return reader.agent()
+                .report()
+                .flatMap(AgentReport::guests)
+                .flatMap(guests ->
+                        context.destinationMac().map(MacAddress::toString).map(guests::about));
     }
 
     /** A Service answers only on its ports, so the loss of any other probe says nothing about the network. */
