@@ -43,6 +43,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Looks a name up as a container's programs do: in its {@code /etc/hosts}, and then at the servers of its {@code
@@ -50,6 +52,8 @@ import java.util.regex.Pattern;
  */
 final class ContainerResolver {
     static final int DNS_PORT = 53;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ContainerResolver.class);
     private static final int TIMEOUT_MILLIS = 1000;
 
     /** A query is repeated once, because a single datagram can be lost. */
@@ -114,7 +118,7 @@ final class ContainerResolver {
                     }
                 }
             } catch (FileSystemException e) {
-                continue; // The process has ended, or it belongs to the kernel.
+                LOG.debug("Skipped the process {}, which may have ended", process, e);
             }
         }
         return Optional.empty();

@@ -123,7 +123,7 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
                 ends.clear();
                 size = 0;
             }
-            Iterables.getLast(batches).add(row);
+            batches.get(batches.size() - 1).add(row);
             size += ROW_BYTES;
             for (FlowEnd end : List.of(row.flow().source(), row.flow().destination())) {
                 size += ends.add(end) ? ROW_BYTES + end.size() : 0;

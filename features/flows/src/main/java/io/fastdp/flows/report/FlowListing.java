@@ -42,7 +42,7 @@ public record FlowListing(Coverage coverage, List<Line> flows) implements JsonRe
         }
     }
 
-    /** @param blockedBy the policies that blocked the last connection, if any did */
+    /** A row of the listing. It has {@code blockedBy} if network policies blocked its last connection. */
     public record Line(
             End source,
             End destination,

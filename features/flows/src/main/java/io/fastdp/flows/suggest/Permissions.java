@@ -49,6 +49,8 @@ final class Permissions {
         }
     }
 
+    private record Cell(Peer peer, Port port, Use use) {}
+
     /** The ports that one peer may use. */
     record Grant(Peer peer, List<PortRange> ports, Use use) {}
 
@@ -77,26 +79,19 @@ final class Permissions {
         SetMultimap<Peer, Port> refusedByPool = HashMultimap.create();
         refused.forEach((peer, port) -> refusedByPool.put(poolOf(peer), port));
         Table<Peer, PortRange, Use> granted = HashBasedTable.create();
-        Multimaps.index(used.cellSet(), cell -> poolOf(cell.getRowKey()))
-                .asMap()
-                .forEach((pool, cells) -> {
-                    Set<Port> blocked = refusedByPool.get(pool);
-                    List<PortRange> ranges = ranges(cells).stream()
-                            .filter(range -> blocked.stream().noneMatch(port -> contains(range, port)))
-                            .toList();
-                    Multimaps.index(cells, cell -> rangeOf(cell.getColumnKey(), ranges))
-                            .asMap()
-                            .forEach((range, same) -> {
-                                boolean isPublic = same.stream()
-                                                        .map(Table.Cell::getRowKey)
-                                                        .distinct()
-                                                        .count()
-                                                > MAX_ADDRESSES
-                                        && blocked.stream().noneMatch(port -> contains(range, port));
-                                same.forEach(cell -> granted.row(isPublic ? pool : cell.getRowKey())
-                                        .merge(range, cell.getValue(), Use::plus));
-                            });
-                });
+        List<Cell> all = new ArrayList<>();
+        used.rowMap().forEach((peer, ports) -> ports.forEach((port, use) -> all.add(new Cell(peer, port, use))));
+        Multimaps.index(all, cell -> poolOf(cell.peer())).asMap().forEach((pool, cells) -> {
+            Set<Port> blocked = refusedByPool.get(pool);
+            List<PortRange> ranges = ranges(cells).stream()
+                    .filter(range -> blocked.stream().noneMatch(port -> contains(range, port)))
+                    .toList();
+            Multimaps.index(cells, cell -> rangeOf(cell.port(), ranges)).asMap().forEach((range, same) -> {
+                boolean isPublic = same.stream().map(Cell::peer).distinct().count() > MAX_ADDRESSES
+                        && blocked.stream().noneMatch(port -> contains(range, port));
+                same.forEach(cell -> granted.row(isPublic ? pool : cell.peer()).merge(range, cell.use(), Use::plus));
+            });
+        });
         return granted.rowMap().entrySet().stream()
                 .map(each -> new Grant(
                         each.getKey(),
@@ -109,10 +104,10 @@ final class Permissions {
         return peer instanceof Peer.Address it ? new Peer.Outside(IpVersion.of(it.address())) : peer;
     }
 
-    private static List<PortRange> ranges(Collection<Table.Cell<Peer, Port, Use>> cells) {
+    private static List<PortRange> ranges(Collection<Cell> cells) {
         Map<Protocol, NavigableMap<Integer, Long>> counts = new EnumMap<>(Protocol.class);
-        cells.forEach(cell -> counts.computeIfAbsent(protocolOf(cell.getColumnKey()), any -> new TreeMap<>())
-                .merge(cell.getColumnKey().port(), cell.getValue().count(), LongMath::saturatedAdd));
+        cells.forEach(cell -> counts.computeIfAbsent(protocolOf(cell.port()), any -> new TreeMap<>())
+                .merge(cell.port().port(), cell.use().count(), LongMath::saturatedAdd));
         List<PortRange> ranges = new ArrayList<>();
         counts.forEach((protocol, ports) -> PortRanges.find(ports)
                 .forEach(range -> ranges.add(new PortRange(protocol, range.lowerEndpoint(), range.upperEndpoint()))));

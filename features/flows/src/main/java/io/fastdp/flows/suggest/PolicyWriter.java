@@ -4,7 +4,6 @@ import com.google.common.base.Ascii;
 import com.google.common.base.CaseFormat;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
@@ -275,7 +274,7 @@ final class PolicyWriter {
         List<String> expressions = new ArrayList<>();
         for (LabelSelector.Requirement each : selector.requirements()) {
             if (each.operator() == LabelSelector.Operator.IN) {
-                labels.add(scalar(each.key()) + ": " + scalar(Iterables.getOnlyElement(each.values())));
+                labels.add(scalar(each.key()) + ": " + scalar(each.values().get(0)));
             } else {
                 expressions.add("{key: " + scalar(each.key()) + ", operator: "
                         + CaseFormat.UPPER_UNDERSCORE.to(

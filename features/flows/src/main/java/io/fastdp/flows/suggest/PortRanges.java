@@ -1,6 +1,5 @@
 package io.fastdp.flows.suggest;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Range;
 import com.google.common.math.IntMath;
 import io.fastdp.policy.model.PolicyRule;
@@ -69,11 +68,11 @@ public final class PortRanges {
         List<Integer> usual = ports.stream()
                 .filter(port -> counts.getOrDefault(port, 0L) <= limit)
                 .toList();
-        return ports.subList(ports.indexOf(usual.get(0)), ports.indexOf(Iterables.getLast(usual)) + 1);
+        return ports.subList(ports.indexOf(usual.get(0)), ports.indexOf(usual.get(usual.size() - 1)) + 1);
     }
 
     private static Optional<Range<Integer>> estimate(List<Integer> ports, Map<Integer, Long> counts) {
-        Range<Integer> seen = Range.closed(ports.get(0), Iterables.getLast(ports));
+        Range<Integer> seen = Range.closed(ports.get(0), ports.get(ports.size() - 1));
         int width = seen.upperEndpoint() - seen.lowerEndpoint() + 1;
         long rare = ports.stream()
                 .filter(port -> counts.getOrDefault(port, 0L) <= 2)

@@ -1,7 +1,6 @@
 package io.fastdp.policy.explain;
 
 import com.google.common.base.Splitter;
-import com.google.common.collect.Iterables;
 import io.fastdp.policy.model.NamespacedName;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,13 +43,14 @@ record WorkloadName(String namespace, String name, String suffix) {
                 all.add(new WorkloadName(labels.size() == 3 ? labels.get(2) : "", labels.get(0), ""));
             }
         } else if (parts.size() <= 2) {
-            all.add(new WorkloadName(parts.size() == 2 ? parts.get(0) : "", Iterables.getLast(parts), ANY));
+            all.add(new WorkloadName(parts.size() == 2 ? parts.get(0) : "", parts.get(parts.size() - 1), ANY));
         }
         if (parts.size() == 2 || parts.size() == 3) {
             String kind = parts.get(parts.size() - 2).replaceFirst("\\.(apps|batch)$", "");
             SUFFIXES.forEach((kinds, suffix) -> {
                 if (kind.matches(kinds)) {
-                    all.add(new WorkloadName(parts.size() == 3 ? parts.get(0) : "", Iterables.getLast(parts), suffix));
+                    all.add(new WorkloadName(
+                            parts.size() == 3 ? parts.get(0) : "", parts.get(parts.size() - 1), suffix));
                 }
             });
         }
