@@ -20,6 +20,8 @@ import java.util.function.Function;
  * counter. Pure.
  */
 final class DecisionSteps {
+    static final String ISOLATION = "isolation";
+
     private static final String POLICIES = "policies";
 
     private DecisionSteps() {}
@@ -107,7 +109,7 @@ final class DecisionSteps {
         Function<Optional<Cidr>, String> name =
                 network -> network.map(it -> "the isolated network " + it).orElse("the default network");
         return TraceStep.end(
-                "isolation",
+                ISOLATION,
                 "separates the source in " + name.apply(from) + " from the destination in " + name.apply(to),
                 "connect both to one network; recreate a container that is older than the flag");
     }

@@ -105,7 +105,7 @@ record NameStep(EndpointResolver ends, ContainerDirectory directory, AgentQuerie
                 Obstacle.Stage.NAME,
                 start + InetAddresses.toAddrString(((ContainerResolver.NoSuchName) answer).server())
                         + " does not know that name",
-                "recreate it with the options of 'fastdp dns-args', or make the agent Docker's DNS server; both must also be in one network");
+                "put both into one network, and make the agent Docker's DNS server, or use 'docker run $(fastdp dns-args)'");
     }
 
     /** A fault of the network often stops the lookup first, so this adds what happens to a packet for the name server. */

@@ -24,7 +24,13 @@ final class Obstacles {
         TraceContext context = trace.context();
         InetAddress backend = context.target().address().getAddress();
         String name = trace.targetName();
-        List<Obstacle> found = new ArrayList<>(lookup.obstacle().stream().toList());
+        // The agent's DNS server hides the names of other networks, so a failed lookup is only a symptom of the
+        // isolation.
+        boolean isIsolated = trace.end()
+                .filter(step -> step.name().equals(DecisionSteps.ISOLATION))
+                .isPresent();
+        List<Obstacle> found = new ArrayList<>(
+                lookup.obstacle().filter(any -> !isIsolated).stream().toList());
         if (!trace.isReached() && context.source().pod().isPresent()) {
             atSource(trace, context.source().pod().get(), kernel).ifPresent(found::add);
         }
