@@ -3,9 +3,15 @@ package io.fastdp.netlink;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Comparator;
 
-/** Creates IP addresses from 4 or 16 bytes. Any other length is an {@link IllegalArgumentException}. */
+/** Orders IP addresses, and creates them from 4 or 16 bytes. Any other length is an {@link IllegalArgumentException}. */
 public final class IpAddresses {
+    /** Orders addresses by their bytes. */
+    public static final Comparator<InetAddress> ORDER =
+            Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned);
+
     private IpAddresses() {}
 
     /** Turns an IPv4-mapped address into an IPv4 address, as {@link InetAddress#getByAddress(byte[])} does. */

@@ -10,6 +10,7 @@ import io.fastdp.flows.report.Cluster;
 import io.fastdp.flows.suggest.Advice;
 import io.fastdp.flows.suggest.PortRanges;
 import io.fastdp.flows.workload.VolatileLabels;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.ClusterPolicy;
@@ -21,8 +22,6 @@ import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyRule;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,10 +78,9 @@ public record PolicyLint(Cluster cluster, List<IpPrefix> networks, Set<Map.Entry
     }
 
     private List<String> aboutAddresses(String subject, List<PolicyRule> rules) {
-        Comparator<InetAddress> order = Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned);
-        Set<InetAddress> ofPods = new TreeSet<>(order);
-        Set<InetAddress> outside = new TreeSet<>(order);
-        Set<InetAddress> missed = new TreeSet<>(order);
+        Set<InetAddress> ofPods = new TreeSet<>(IpAddresses.ORDER);
+        Set<InetAddress> outside = new TreeSet<>(IpAddresses.ORDER);
+        Set<InetAddress> missed = new TreeSet<>(IpAddresses.ORDER);
         for (PolicyRule rule : rules) {
             List<IpBlock> blocks = ImmutableList.copyOf(Iterables.filter(rule.peers(), IpBlock.class));
             for (IpBlock block : blocks) {

@@ -5,7 +5,6 @@ import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.flows.count.CounterBaseline.Reading;
-import io.fastdp.flows.count.CountingRules.Zone;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;

@@ -3,14 +3,10 @@ package io.fastdp.flows.count;
 import static io.fastdp.netlink.nft.FieldValue.u8;
 import static io.fastdp.netlink.nft.PacketField.DESTINATION_PORT;
 import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
-import static io.fastdp.netlink.nft.PacketField.TCP_FLAGS;
 
-import com.google.common.base.Ascii;
-import com.google.common.primitives.Ints;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.firewall.table.TableContent;
-import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.conntrack.TrackedConnection;
@@ -23,7 +19,6 @@ import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.Protocol;
 import java.net.InetAddress;
@@ -74,92 +69,18 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     static final int POSSIBLE_PROBE = 0;
 
     static final String MISSED = "missed";
-    private static final String TRIED = "tried";
-    private static final String PASSED = "passed";
+    static final String TRIED = "tried";
+    static final String PASSED = "passed";
     private static final String BOTH = "both";
     private static final String GROUP = "to-group";
-    private static final String HOST = "host";
+    static final String HOST = "host";
     private static final String ADMIT = "admit";
     private static final String RATES = "rates";
     private static final String OVER_QUOTA = "over-quota";
-    private static final String REPLY = "reply";
-    private static final int FIRST_EPHEMERAL_PORT = 32_768;
     private static final int IGMP = 2;
     private static final int RTN_LOCAL = 2;
     private static final int NEW_KEYS_PER_SECOND = 10;
-    private static final int SYN = 2;
-    private static final int ACK = 16;
     private static final PacketField NO_PORT = DESTINATION_PORT.and(FieldValue.be16(0));
-
-    /**
-     * A class of source addresses: inside or outside the containers' ranges, and IPv4 or IPv6. Each has its own sets,
-     * so that outside sources cannot fill those of the containers.
-     */
-    enum Zone {
-        INNER4(IpVersion.IPV4, true),
-        INNER6(IpVersion.IPV6, true),
-        OUTER4(IpVersion.IPV4, false),
-        OUTER6(IpVersion.IPV6, false);
-
-        final IpVersion version;
-        private final boolean isInner;
-
-        Zone(IpVersion version, boolean isInner) {
-            this.version = version;
-            this.isInner = isInner;
-        }
-
-        private static Zone of(IpPrefix network) {
-            return inner(IpVersion.of(network.address()));
-        }
-
-        static Zone inner(IpVersion version) {
-            return version == IpVersion.IPV6 ? INNER6 : INNER4;
-        }
-
-        PacketField source() {
-            return PacketField.source(version);
-        }
-
-        PacketField destination() {
-            return PacketField.destination(version);
-        }
-
-        /** An address field that always reads as the unspecified address. */
-        PacketField zeroed(PacketField address) {
-            return address.and(FieldValue.of(new byte[version.addressLength()]));
-        }
-
-        int size() {
-            return isInner ? 16_384 : 4096;
-        }
-
-        /** A source with this many keys may add no further ones. */
-        int quota() {
-            return size() / 4;
-        }
-
-        NftSet tried() {
-            return keys(TRIED);
-        }
-
-        NftSet passed() {
-            return keys(PASSED);
-        }
-
-        private NftSet keys(String stage) {
-            FieldType address = FieldType.address(version);
-            return NftSet.of(named(stage), address, address, FieldType.PROTOCOL, FieldType.PORT);
-        }
-
-        private String withPort(String stage) {
-            return named(stage) + "-port";
-        }
-
-        private String named(String prefix) {
-            return prefix + "-" + Ascii.toLowerCase(name());
-        }
-    }
 
     /**
      * The table of the family {@code inet}, for packets that conntrack sees. IPVS forwards packets through the output
@@ -185,7 +106,7 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                         HookPriority.FLOWS_TO_NODE.chain(NftHook.INPUT),
                         List.of(firstPacket().incomingIs(bridge).goTo(BOTH)));
         addHostChains(table);
-        addReplyChains(table);
+        Exclusions.addReplyChains(table);
         if (hasIpvs) {
             table.chain(
                     HookPriority.FLOWS_TRIED.chain(NftHook.OUTPUT),
@@ -196,24 +117,25 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
 
     /** The source address alone selects the zone, because the hooks output and postrouting may lack an incoming device. */
     private List<NftRule> selectZone(String stage) {
-        List<NftRule> rules = new ArrayList<>(List.of(skipProbe(IpProtocols.TCP)));
+        List<NftRule> rules = new ArrayList<>(List.of(Exclusions.skipProbe(IpProtocols.TCP)));
         // A TCP connection from a container is the commonest case, so it skips the exclusions and one chain.
         networks.forEach(each ->
-                rules.add(opensTcp(of(Zone.of(each), NftFamily.INET).sourceIn(each))
+                rules.add(Exclusions.opensTcp(Zone.of(each).rule(NftFamily.INET).sourceIn(each))
                         .goTo(Zone.of(each).withPort(stage))));
         if (stage.equals(TRIED)) {
-            rules.add(toGroup().goTo(GROUP));
+            rules.add(Exclusions.toGroup().goTo(GROUP));
         }
-        rules.addAll(exclusions());
-        networks.forEach(each -> rules.add(of(Zone.of(each), NftFamily.INET)
+        rules.addAll(Exclusions.others());
+        networks.forEach(each -> rules.add(Zone.of(each)
+                .rule(NftFamily.INET)
                 .sourceIn(each)
                 .goTo(Zone.of(each).named(stage))));
         for (Zone zone : List.of(Zone.OUTER4, Zone.OUTER6)) {
             if (stage.equals(TRIED)) {
-                rules.add(of(zone, NftFamily.INET).incomingIs(bridge).goTo(zone.named(stage)));
-                rules.add(of(zone, NftFamily.INET).outgoingIs(bridge).goTo(zone.named(stage)));
+                rules.add(zone.rule(NftFamily.INET).incomingIs(bridge).goTo(zone.named(stage)));
+                rules.add(zone.rule(NftFamily.INET).outgoingIs(bridge).goTo(zone.named(stage)));
             } else {
-                rules.add(of(zone, NftFamily.INET).goTo(zone.named(stage)));
+                rules.add(zone.rule(NftFamily.INET).goTo(zone.named(stage)));
             }
         }
         return rules;
@@ -227,20 +149,20 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
         }
         for (IpPrefix each : networks) {
             Zone zone = Zone.of(each);
-            rules.add(of(zone, NftFamily.INET).sourceIn(each).jump(zone.named(TRIED)));
-            rules.add(of(zone, NftFamily.INET).sourceIn(each).goTo(zone.named(PASSED)));
+            rules.add(zone.rule(NftFamily.INET).sourceIn(each).jump(zone.named(TRIED)));
+            rules.add(zone.rule(NftFamily.INET).sourceIn(each).goTo(zone.named(PASSED)));
         }
         return rules;
     }
 
     /** No policy filters this host's connections to its own containers, so one rule counts them in both sets. */
     private static void addHostChains(TableContent table) {
-        List<NftRule> host = new ArrayList<>(List.of(skipProbe(IpProtocols.TCP)));
-        host.addAll(exclusions());
+        List<NftRule> host = new ArrayList<>(List.of(Exclusions.skipProbe(IpProtocols.TCP)));
+        host.addAll(Exclusions.others());
         for (Zone zone : List.of(Zone.INNER4, Zone.INNER6)) {
             String name = zone.named(HOST);
-            host.add(of(zone, NftFamily.INET).goTo(name));
-            List<NftRule> rules = new ArrayList<>(List.of(tcp(NftRule.builder())
+            host.add(zone.rule(NftFamily.INET).goTo(name));
+            List<NftRule> rules = new ArrayList<>(List.of(Exclusions.tcp(NftRule.builder())
                     .is(PacketField.SOCKET_USER, FieldValue.u32(0))
                     .hasNoBit(PacketField.CONNECTION_STATUS, FieldValue.u32(TrackedConnection.DESTINATION_NAT))
                     .goTo(name + "-root")));
@@ -261,37 +183,12 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     private static List<NftRule> countOfHost(Zone zone, PacketField protocol, PacketField port) {
         PacketField[] key = {zone.zeroed(zone.source()), zone.destination(), protocol, port};
         return List.of(
-                of(zone, NftFamily.INET).isNotIn(zone.tried().name(), key).jump(zone.named(ADMIT + "-" + HOST)),
-                of(zone, NftFamily.INET)
+                zone.rule(NftFamily.INET).isNotIn(zone.tried().name(), key).jump(zone.named(ADMIT + "-" + HOST)),
+                zone.rule(NftFamily.INET)
                         .renewAndCount(zone.named(TRIED), key)
                         .renewAndCount(zone.named(PASSED), key)
                         .accept(),
                 NftRule.builder().count(MISSED).accept());
-    }
-
-    /**
-     * A UDP reply that comes after conntrack's timeout looks like a new connection. These chains recognise it by the key
-     * of its request. Peers that use the same port at both ends are not affected, because either may send first.
-     */
-    private static void addReplyChains(TableContent table) {
-        for (Zone zone : Zone.values()) {
-            table.chain(NftChain.of(zone.named(REPLY)), skipReply(zone, zone.destination()));
-            if (zone.isInner) {
-                table.chain(
-                        NftChain.of(zone.named(REPLY + "-" + HOST)), skipReply(zone, zone.zeroed(zone.destination())));
-            }
-        }
-    }
-
-    private static List<NftRule> skipReply(Zone zone, PacketField client) {
-        String requests = zone.tried().name();
-        return List.of(
-                of(zone, NftFamily.INET)
-                        .isNotIn(requests, client, zone.source(), PROTOCOL, PacketField.SOURCE_PORT)
-                        .goBack(),
-                of(zone, NftFamily.INET)
-                        .isNotIn(requests, client, zone.source(), PROTOCOL, DESTINATION_PORT)
-                        .accept());
     }
 
     /**
@@ -306,55 +203,13 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                     NftChain.of(stage),
                     zones.stream()
                             .filter(zone -> versions.contains(zone.version))
-                            .map(zone -> of(zone, NftFamily.BRIDGE).goTo(zone.named(stage)))
+                            .map(zone -> zone.rule(NftFamily.BRIDGE).goTo(zone.named(stage)))
                             .toList());
         }
-        NftRule opens = opensTcp(NftRule.builder())
-                .isNot(signatureField(IpProtocols.TCP), FieldValue.of(ProbePacket.signature(IpProtocols.TCP)))
+        NftRule opens = Exclusions.opensRealTcp()
                 .incomingWithPrefix(DeviceNames.PORT_PREFIX)
                 .goTo(BOTH);
         return table.chain(HookPriority.FLOWS_ON_BRIDGE.chain(NftHook.FORWARD), List.of(opens));
-    }
-
-    /**
-     * Skips broadcast, multicast, a trace's other probes and lookups, and TCP packets other than SYN. Conntrack also creates entries for TCP connections
-     * that it first sees in mid-stream, and their direction may be reversed.
-     */
-    private static List<NftRule> exclusions() {
-        return List.of(
-                toGroup().accept(),
-                skipProbe(IpProtocols.UDP),
-                skipProbe(IpProtocols.ICMP),
-                skipProbe(IpProtocols.ICMPV6),
-                NftRule.builder()
-                        .is(
-                                PacketField.transport(HeaderLengths.UDP_HEADER, Integer.BYTES),
-                                FieldValue.of(Ints.toByteArray(ProbePacket.LOOKUP_HEADER)))
-                        .is(PROTOCOL, u8(IpProtocols.UDP))
-                        .isBetween(
-                                PacketField.SOURCE_PORT,
-                                FieldValue.be16(ProbePacket.FIRST_PORT),
-                                FieldValue.be16(ProbePacket.FIRST_PORT + ProbePacket.PORTS))
-                        .accept(),
-                tcp(NftRule.builder())
-                        .isNot(TCP_FLAGS.and(u8(SYN | ACK)), u8(SYN))
-                        .accept());
-    }
-
-    private static NftRule.Builder toGroup() {
-        return NftRule.builder().isBetween(PacketField.PACKET_TYPE, u8(1), u8(2));
-    }
-
-    /** The probes of {@code fastdp trace} are no connections of a workload. */
-    private static NftRule skipProbe(int protocol) {
-        return NftRule.builder()
-                .is(signatureField(protocol), FieldValue.of(ProbePacket.signature(protocol)))
-                .is(PROTOCOL, u8(protocol))
-                .accept();
-    }
-
-    private static PacketField signatureField(int protocol) {
-        return PacketField.transport(ProbePacket.SIGNATURE_OFFSET, ProbePacket.signature(protocol).length);
     }
 
     private static List<NftRule> selectPorts(String chain) {
@@ -401,16 +256,9 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
     private static List<NftRule> admission(Zone zone, NftFamily family, PacketField source) {
         List<NftRule> rules = new ArrayList<>();
         if (family == NftFamily.INET) {
-            Stream<String> ofZones = Stream.of(Zone.values())
-                    .filter(each -> each.version == zone.version)
-                    .map(each -> each.named(REPLY));
-            Stream.concat(ofZones, Stream.of(Zone.inner(zone.version).named(REPLY + "-" + HOST)))
-                    .forEach(chain -> rules.add(NftRule.builder()
-                            .is(PROTOCOL, u8(IpProtocols.UDP))
-                            .isBetween(DESTINATION_PORT, FieldValue.be16(FIRST_EPHEMERAL_PORT), FieldValue.be16(0xffff))
-                            .jump(chain)));
+            rules.addAll(Exclusions.replyChecks(zone));
         }
-        rules.add(of(zone, family)
+        rules.add(zone.rule(family)
                 .isNotIn(zone.named(OVER_QUOTA), source)
                 .limitEach(zone.named(RATES), source, NEW_KEYS_PER_SECOND, zone.quota() / 2)
                 .goBack());
@@ -420,10 +268,10 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
 
     private static List<NftRule> count(String stage, Zone zone, NftFamily family, PacketField port) {
         PacketField[] key = {zone.source(), zone.destination(), PROTOCOL, port};
-        NftRule.Builder isNew = of(zone, family).isNotIn(zone.tried().name(), key);
+        NftRule.Builder isNew = zone.rule(family).isNotIn(zone.tried().name(), key);
         return List.of(
                 stage.equals(TRIED) ? isNew.jump(zone.named(ADMIT)) : isNew.accept(),
-                of(zone, family).renewAndCount(zone.named(stage), key).goBack(),
+                zone.rule(family).renewAndCount(zone.named(stage), key).goBack(),
                 NftRule.builder().count(MISSED).accept());
     }
 
@@ -444,19 +292,5 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
                 .hasNoBit(
                         PacketField.CONNECTION_STATUS,
                         FieldValue.u32(TrackedConnection.CONFIRMED | TrackedConnection.SOURCE_NAT_DONE));
-    }
-
-    private static NftRule.Builder opensTcp(NftRule.Builder rule) {
-        return tcp(rule).masked(TCP_FLAGS, u8(SYN | ACK), u8(SYN));
-    }
-
-    private static NftRule.Builder tcp(NftRule.Builder rule) {
-        return rule.is(PROTOCOL, u8(Protocol.TCP.number()));
-    }
-
-    private static NftRule.Builder of(Zone zone, NftFamily family) {
-        return family == NftFamily.BRIDGE
-                ? NftRule.builder().is(PacketField.ETHER_TYPE, FieldValue.be16(zone.version.etherType()))
-                : NftRule.builder().is(PacketField.IP_VERSION, PacketField.valueOf(zone.version));
     }
 }

@@ -19,12 +19,11 @@ import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +106,7 @@ record FlowSources(LaunchConfig config, Node node, ContainerRuntime containers) 
                 .filter(each -> each.getKey().toLong() == self)
                 .flatMap(each -> each.getValue().addresses().stream())
                 .filter(address -> IpVersion.of(address) == version && !address.isLinkLocalAddress())
-                .min(Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned));
+                .min(IpAddresses.ORDER);
     }
 
     private FlowEnd container(String name) {

@@ -2,13 +2,13 @@ package io.fastdp.flows.suggest;
 
 import com.google.common.collect.Multimaps;
 import com.google.common.net.InetAddresses;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.route.IpPrefix;
 import java.math.BigInteger;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +28,7 @@ final class AddressBlocks {
                 .asMap()
                 .values()
                 .forEach(all -> cover(List.copyOf(all), avoided, blocks));
-        blocks.sort(Comparator.comparing(block -> block.network().getAddress(), Arrays::compareUnsigned));
+        blocks.sort(Comparator.comparing(IpPrefix::network, IpAddresses.ORDER));
         return blocks;
     }
 

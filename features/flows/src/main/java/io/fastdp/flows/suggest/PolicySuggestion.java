@@ -24,6 +24,7 @@ import io.fastdp.flows.workload.EndNames;
 import io.fastdp.flows.workload.Workload;
 import io.fastdp.flows.workload.WorkloadCatalog;
 import io.fastdp.flows.workload.WorkloadSelector;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.policy.explain.Port;
 import io.fastdp.policy.explain.TextPage;
@@ -34,8 +35,6 @@ import io.fastdp.policy.model.Protocol;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -344,8 +343,7 @@ public final class PolicySuggestion {
         String subject = "The policy for " + text(workload);
         List<String> advice = new ArrayList<>();
         Set<String> changing = new TreeSet<>();
-        Set<InetAddress> addresses =
-                new TreeSet<>(Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned));
+        Set<InetAddress> addresses = new TreeSet<>(IpAddresses.ORDER);
         if (workload.lastingLabels().isEmpty()) {
             changing.add(selector.labels().toString());
         }

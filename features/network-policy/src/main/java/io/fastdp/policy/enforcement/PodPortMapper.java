@@ -1,12 +1,12 @@
 package io.fastdp.policy.enforcement;
 
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.policy.AttachedContainer;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.enforcement.ContainerBridgePort.PodId;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,8 +130,6 @@ final class PodPortMapper {
 
     /** The addresses in a fixed order. */
     private static List<InetAddress> addresses(ContainerBridgePort container) {
-        return container.addresses().stream()
-                .sorted((one, other) -> Arrays.compareUnsigned(one.getAddress(), other.getAddress()))
-                .toList();
+        return container.addresses().stream().sorted(IpAddresses.ORDER).toList();
     }
 }

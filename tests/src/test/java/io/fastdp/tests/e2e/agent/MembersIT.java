@@ -138,13 +138,14 @@ class MembersIT {
             // These hosts allocate no addresses.
             String range = "--ipalloc-range=";
             String election = "--ipalloc-init=";
+            String isolation = "--isolate-subnets=false";
             String former = "--password=" + Configuration.PASSWORD;
-            Agent changing = member.launch(List.of(), range, election, former);
-            other.launch(List.of(member), range, election, former);
+            Agent changing = member.launch(List.of(), range, election, isolation, former);
+            other.launch(List.of(member), range, election, isolation, former);
             changing.awaitEstablished(Environment.encryptedOverlay(), 1);
             changing.stop();
 
-            member.launch(List.of(), range, election, former + "-changed");
+            member.launch(List.of(), range, election, isolation, former + "-changed");
 
             awaitNodes(member, "(?s)node02 .* absent .*it has another password");
             assertThat(member.fastdp("rmpeer", "--gone", "node02").orFail().output())
