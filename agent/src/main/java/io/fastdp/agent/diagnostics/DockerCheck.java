@@ -97,12 +97,14 @@ public record DockerCheck(Path root) implements ExternalCheck {
             return Optional.empty(); // Docker may use those tables.
         }
         FirewallSimulator rules = FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4);
+        if (DOCKER_CHAINS.stream().anyMatch(rules::hasChain)) {
+            return Optional.empty();
+        }
         return Optional.of(
-                        Finding.of(
-                                Severity.ERROR,
-                                "Docker's firewall rules are gone, so containers reach no other network, and published ports may not work",
-                                "run `systemctl restart docker`; to keep a reload of nftables from removing them, take `flush ruleset` out of its configuration"))
-                .filter(any -> DOCKER_CHAINS.stream().noneMatch(rules::hasChain));
+                Finding.of(
+                        Severity.ERROR,
+                        "Docker's firewall rules are gone, so containers reach no other network, and published ports may not work",
+                        "run `systemctl restart docker`; to keep a reload of nftables from removing them, take `flush ruleset` out of its configuration"));
     }
 
     private boolean managesFirewall() throws IOException {

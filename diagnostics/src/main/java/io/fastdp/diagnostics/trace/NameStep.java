@@ -33,8 +33,9 @@ record NameStep(EndpointResolver ends, ContainerDirectory directory, AgentQuerie
 
     /** @throws CannotTraceException if the name has no address */
     Result resolve(String text, Endpoint source) throws IOException {
+        Endpoint known;
         try {
-            return withLookup(text, source, ends.destination(text, source));
+            known = ends.destination(text, source);
         } catch (CannotTraceException unknown) {
             Optional<ContainerResolver.Answer> answer = lookUp(text, source);
             if (answer.isPresent() && !(answer.get() instanceof ContainerResolver.NoSuchName)) {
@@ -45,12 +46,13 @@ record NameStep(EndpointResolver ends, ContainerDirectory directory, AgentQuerie
                     .map(why -> new CannotTraceException(why + "\n" + unknown.getMessage()))
                     .orElse(unknown);
         }
+        return withLookup(text, source, known);
     }
 
     private Result withLookup(String text, Endpoint source, Endpoint known) throws IOException {
         boolean isPod = source.pod().flatMap(ContainerDevice::pod).isPresent();
-        // DNS has no names of pods. A name that is only that of a workload means its Service, as it does for the
-        // application.
+        // DNS has no names of pods. A name that is only that of a workload means its Service,
+        // as it does for the application.
         boolean isLookedUp = isPod ? !known.name().endsWith("/" + text) : directory.isDnsName(text);
         Optional<ContainerResolver.Answer> answer = isLookedUp ? lookUp(text, source) : Optional.empty();
         if (answer.isEmpty() || (isPod && answer.get() instanceof ContainerResolver.NoSuchName)) {

@@ -113,18 +113,20 @@ final class ConnectionCheck implements Check {
         List<String> refused = denial.refused().stream()
                 .filter(each -> usesEsp || !each.equals(NodeReadings.DefaultDenial.ESP))
                 .toList();
+        if (refused.isEmpty()) {
+            return Optional.empty();
+        }
         String commands = refused.stream()
                 .map(each -> each.equals(NodeReadings.DefaultDenial.ESP)
                         ? "`ufw allow proto esp from any`"
                         : "`ufw allow " + each + "`")
                 .collect(Collectors.joining(", "));
         return Optional.of(Finding.of(
-                        severity,
-                        "this host's firewall (" + denial.program() + ") refuses the other nodes' traffic: "
-                                + String.join(", ", refused),
-                        denial.program().equals("ufw") ? "run " + commands : "accept all of these from the other nodes",
-                        denial.rule()))
-                .filter(any -> !refused.isEmpty());
+                severity,
+                "this host's firewall (" + denial.program() + ") refuses the other nodes' traffic: "
+                        + String.join(", ", refused),
+                denial.program().equals("ufw") ? "run " + commands : "accept all of these from the other nodes",
+                denial.rule()));
     }
 
     /** Diagnoses an established connection that has fallen back to sleeve. */

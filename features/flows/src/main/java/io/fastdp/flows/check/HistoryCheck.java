@@ -68,9 +68,8 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
         List<FlowRow> ended = new ArrayList<>();
         for (FlowRow row : allowed) {
             RecordedFlow flow = row.flow();
-            // Skip an outside client's row if only the node that forwarded it has counted it. That node has masqueraded
-            // the
-            // client, so the receiver's node has a row with the source that the policies see.
+            // Skip an outside client's row if only the node that forwarded it has counted it.
+            // That node has masqueraded the client, so the receiver's node has a row with the source that policies see.
             if ((row.seenBy() == FlowRow.SeenBy.SENDER && !flow.source().isWorkload())
                     || !flow.hasEnd(end ->
                             end.isWorkload() && (namespaces.isEmpty() || namespaces.contains(end.namespace())))) {

@@ -42,7 +42,7 @@ public final class FlowsCommand implements FeatureCommands {
     private static final CommandOption FOLLOW = new CommandOption.Declared(Option.FOLLOW.term(), """
             Keep printing new connections until you press Ctrl-C. With `--json`, each is one line.""");
     private static final CommandOption FORMAT = new CommandOption.Declared("--format table|json|dot", """
-            With `dot`, print a graph of who talks to whom, for Graphviz.""");
+            With `dot`, print the connection graph for Graphviz.""");
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     /** How old the last connection of a changed row can be. A node may wait for minutes before it knows both ends. */
