@@ -80,7 +80,7 @@ final class CommandCatalog {
         for (Group group : groups()) {
             text.append('\n').append(group.title()).append(":\n");
             for (CommandHelp command : group.commands()) {
-                text.append("  %-32s  %s\n".formatted(command.headline(), command.summary()));
+                text.append(HelpFormatter.summary(command));
             }
         }
         return text + FOOTER;

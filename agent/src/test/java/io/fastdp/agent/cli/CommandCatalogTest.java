@@ -32,9 +32,16 @@ class CommandCatalogTest {
 
         assertThat(lines).allMatch(line -> line.length() < 80);
         assertThat(lines)
-                .filteredOn(line -> line.startsWith("  "))
+                .filteredOn(line -> line.matches(" {2}\\S.*"))
                 .map(line -> line.strip().split(" ", 2)[0])
                 .isEqualTo(names());
+    }
+
+    @Test
+    void theListNamesTheSubcommands() {
+        assertThat(output("--help").replaceAll("\\s+", " "))
+                .contains(": allocate, claim, lookup, free, list, reserve, release, gateway prime ")
+                .contains(": explain, check, suggest setup-cni ");
     }
 
     @ParameterizedTest

@@ -10,7 +10,7 @@ import java.util.List;
 /** The help texts of the {@code fastdp} commands that manage addresses. */
 public final class AddressHelp {
     public static final List<CommandHelp> COMMANDS = CommandHelp.listOf(
-            describe(Command.IP, "SUBCOMMAND", "allocate, claim, lookup, free or list IPs")
+            describe(Command.IP, "SUBCOMMAND", "manage addresses without a container")
                     .text("""
                             Reserves and releases addresses of the address range without touching any interface. Use it
                             for virtual machines, or for other interfaces that you configure yourself.""")

@@ -1,7 +1,6 @@
 package io.fastdp.agent.cli.help;
 
 import io.fastdp.feature.cli.CommandHelp;
-import io.fastdp.feature.cli.CommandHelp.Entry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -27,7 +26,7 @@ public final class BashCompletion {
         for (CommandHelp command : commands) {
             cases.append(branch("*:" + command.name() + ":-*", options(command)));
             if (command.sections().containsKey(CommandHelp.SUBCOMMANDS)) {
-                cases.append(branch("2:" + command.name() + ":*", subcommands(command)));
+                cases.append(branch("2:" + command.name() + ":*", command.subcommands().stream()));
             }
         }
         cases.append(branch("1:* | 2:help:*", commands.stream().map(CommandHelp::name)));
@@ -44,11 +43,5 @@ public final class BashCompletion {
                 .flatMap(entry -> Arrays.stream(entry.term().split("[\\s,]+", -1)))
                 .filter(word -> word.startsWith("-"));
         return Stream.concat(described, Stream.of("--help"));
-    }
-
-    private static Stream<String> subcommands(CommandHelp command) {
-        return command.sections().getOrDefault(CommandHelp.SUBCOMMANDS, List.of()).stream()
-                .map(Entry::term)
-                .map(term -> term.split(" ", 2)[0]);
     }
 }

@@ -9,8 +9,17 @@ import java.util.Map;
 /** Lays out the help texts of the {@code fastdp} commands for a terminal of 80 columns. Stateless. */
 public final class HelpFormatter {
     private static final String INDENT = "      ";
+    private static final String SUMMARY_INDENT = " ".repeat(38);
 
     private HelpFormatter() {}
+
+    /** The command's entry in the list of commands, which names all its subcommands. */
+    public static String summary(CommandHelp command) {
+        String line = "  %-32s  %s".formatted(command.headline(), command.summary());
+        return command.subcommands().isEmpty()
+                ? line + "\n"
+                : line + ":\n" + paragraph(SUMMARY_INDENT, SUMMARY_INDENT, String.join(", ", command.subcommands()));
+    }
 
     /** The text of {@code fastdp COMMAND --help}. */
     public static String help(CommandHelp command) {

@@ -47,6 +47,13 @@ public record CommandHelp(
         return command.toString();
     }
 
+    /** The words that may follow the command's name. */
+    public List<String> subcommands() {
+        return sections.getOrDefault(SUBCOMMANDS, List.of()).stream()
+                .map(entry -> entry.term().split(" ", 2)[0])
+                .toList();
+    }
+
     /** Collects the parts of a description. Line breaks in its texts count as spaces. */
     public static final class Builder {
         private final CommandSyntax command;

@@ -34,7 +34,7 @@ final class PolicySyntax {
     }
 
     static CommandHelp help(ConnectionHistory history) {
-        return CommandHelp.describe(of(history), "[explain|check]", "list, explain and check network policies")
+        return CommandHelp.describe(of(history), "[SUBCOMMAND]", "show the effect of network policies")
                 .text("""
                             Shows the effect of Kubernetes network policies. Without a subcommand, it lists the pods of
                             this node that policies isolate, each with its policies. Run it in fastdp's pod on that
