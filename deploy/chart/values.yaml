@@ -33,6 +33,9 @@ remove: false
 # Overrides the image of deploy/fastdp.yaml.
 image: ""
 
+# The Secrets in kube-system with which the nodes log in to that image's registry, as names or as [{name: NAME}].
+imagePullSecrets: []
+
 # Environment of both containers, such as IPALLOC_RANGE: 10.32.0.0/12, DIRECT_ROUTING: "1", WEAVE_MTU: "1400" or HAIRPIN_MODE: "false".
 env: {}
 

@@ -105,6 +105,18 @@ installed DaemonSet stay, so that an upgrade never readmits a lost node by accid
 {{- with $fields }}{{ $_ := set (first $required.nodeSelectorTerms) "matchFields" . }}{{ end }}
 {{- end }}
 
+{{- /* Gives a pod the Secrets of the value imagePullSecrets, in place. Charts differ in whether they take names or references. */ -}}
+{{- define "fastdp.imagePullSecrets" }}
+{{- $references := list }}
+{{- range $secret := ternary .secrets (compact (list .secrets)) (kindIs "slice" .secrets) }}
+{{- $name := $secret }}
+{{- if kindIs "map" $secret }}{{ $name = $secret.name }}{{ end }}
+{{- if not $name }}{{ fail "imagePullSecrets has an entry without a name: set it to a list of the names of Secrets" }}{{ end }}
+{{- $references = append $references (dict "name" (toString $name)) }}
+{{- end }}
+{{- with $references }}{{ $_ := set $.pod "imagePullSecrets" . }}{{ end }}
+{{- end }}
+
 {{- /*
 Applies the settings to the volumes and capabilities of a pod, in place. A CNI directory is mounted where the program
 expects the usual one, so the program needs no option for it.

@@ -10,6 +10,7 @@
 {{- $pod := $object.spec.template.spec }}
 {{- include "fastdp.fitToHost" (dict "pod" $pod "settings" $settings) }}
 {{- include "fastdp.excludeNodes" (dict "object" $object "names" $.Values.excludeNodes "isUpgrade" $.Release.IsUpgrade) }}
+{{- include "fastdp.imagePullSecrets" (dict "pod" $pod "secrets" $.Values.imagePullSecrets) }}
 {{- range $container := concat $pod.initContainers $pod.containers }}
 {{- with $.Values.image }}{{ $_ := set $container "image" . }}{{ end }}
 {{- $env := list }}

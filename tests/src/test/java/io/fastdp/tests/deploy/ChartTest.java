@@ -7,6 +7,7 @@ import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fastdp.feature.cli.BooleanText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +73,28 @@ class ChartTest {
                 .contains("SYS_PTRACE");
         assertThat(manifest.pod().getHostPID()).isTrue();
         assertThat(manifest.init().getArgs()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mode=primary", "mode=secondary", "remove=true"})
+    void pullSecretReachesEveryKindOfPod(String kind) {
+        assertThat(Manifest.renderChart(kind, "imagePullSecrets=registry"))
+                .containsPattern("imagePullSecrets:\\s+- name: registry\n");
+    }
+
+    @Test
+    void pullSecretsAreNamesOrReferences(@TempDir Path directory) throws IOException {
+        Path values = Files.writeString(directory.resolve("values.yaml"), "imagePullSecrets: [first, {name: second}]");
+
+        assertThat(rendered(CHART.template().withValuesFile(values)).pod().getImagePullSecrets())
+                .extracting(LocalObjectReference::getName)
+                .containsExactly("first", "second");
+    }
+
+    @Test
+    void pullSecretWithoutANameIsRefused() {
+        assertThatThrownBy(() -> Manifest.renderChart("imagePullSecrets[0].secret=registry"))
+                .hasMessageContaining("imagePullSecrets has an entry without a name");
     }
 
     @Test
