@@ -139,7 +139,7 @@ groups:
           description: "see the agent's log: 'journalctl -u fastdp', or 'kubectl logs' on Kubernetes"
 
       - alert: FastdpEbpfCacheOff
-        expr: fastdp_ebpf_active == 0
+        expr: fastdp_ebpf_active == 0 unless fastdp_ebpf_supported == 0
         for: 15m
         labels:
           severity: warning

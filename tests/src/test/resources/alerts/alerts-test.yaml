@@ -39,6 +39,9 @@ tests:
       - {series: 'fastdp_policies_in_force{instance="b"}', values: '1x60'}
       - {series: 'fastdp_ebpf_active{instance="a"}', values: '0x60'}
       - {series: 'fastdp_ebpf_active{instance="b"}', values: '1x60'}
+      - {series: 'fastdp_ebpf_supported{instance="a"}', values: '1x60'}
+      - {series: 'fastdp_ebpf_active{instance="c"}', values: '0x60'}
+      - {series: 'fastdp_ebpf_supported{instance="c"}', values: '0x60'}
       - {series: 'fastdp_nat_traversal_active{instance="a"}', values: '0x60'}
       - {series: 'fastdp_nat_traversal_active{instance="b"}', values: '1x60'}
       - {series: 'fastdp_source_guard_refused_total{instance="a"}', values: '0+6x60'}

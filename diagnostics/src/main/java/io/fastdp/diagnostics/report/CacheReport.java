@@ -14,7 +14,8 @@ import java.util.List;
 public record CacheReport(String state, String summary, int containers, List<String> cards) implements Capitalized {
     public static final Section<CacheReport> SECTION = new Section<>("EBPF", CacheReport.class);
 
+    /** A kernel that is too old is no failure: a new network has the flag on all hosts, whatever their kernels. */
     public boolean hasFailed() {
-        return !state.equals("on") && !state.equals("starting");
+        return !state.equals("on") && !state.equals("starting") && !state.equals("no_tcx");
     }
 }

@@ -104,6 +104,10 @@ public final class CacheFeature implements Feature<CacheFeature.Settings, CacheS
                         "fastdp_ebpf_active",
                         "Whether the eBPF cache works on this node (1) or not (0).",
                         status.state() == CacheStatus.State.ON ? 1 : 0),
+                Metrics.gauge(
+                        "fastdp_ebpf_supported",
+                        "Whether the kernel is recent enough for the eBPF cache (1) or not (0).",
+                        status.state() == CacheStatus.State.NO_TCX ? 0 : 1),
                 Metrics.counter("fastdp_ebpf_packets", "Packets that the eBPF cache has forwarded.", packets),
                 Metrics.counter("fastdp_ebpf_bytes", "Bytes that the eBPF cache has forwarded.", bytes));
     }

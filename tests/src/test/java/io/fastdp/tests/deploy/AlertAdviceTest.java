@@ -58,7 +58,7 @@ class AlertAdviceTest {
                             + "\",\"IPVersion\":4,\"Direct\":false,\"Reason\":\"probes_lost\"}]}"),
             Map.entry(
                     "FastdpEbpfCacheOff",
-                    reported("'EBPF':{'State':'no_tcx','Summary':'off','Containers':0,'Cards':[]}")),
+                    reported("'EBPF':{'State':'kernel_error','Summary':'off','Containers':0,'Cards':[]}")),
             Map.entry(
                     "FastdpNatTraversalOff",
                     reported("'NATTraversal':{'Summary':'off','Error':'no WireGuard','Port':6785,'Waiting':[]}")),
@@ -99,6 +99,12 @@ class AlertAdviceTest {
         assertThat(descriptions()).isEqualTo(advised);
     }
 
+    @Test
+    void kernelThatIsTooOldForTheCacheGetsNoAdvice() {
+        assertThat(advice(reported("'EBPF':{'State':'no_tcx','Summary':'off','Containers':0,'Cards':[]}")))
+                .isEmpty();
+    }
+
     private static String advice(Consumer<SimulatedReadings> fault) {
         SimulatedReadings node = new SimulatedReadings();
         fault.accept(node);
@@ -112,7 +118,7 @@ class AlertAdviceTest {
                 .map(DoctorNote::toDo);
         return Stream.concat(node.findings().stream().map(Finding::toDo), notes)
                 .findFirst()
-                .orElseThrow()
+                .orElse("")
                 .replace(PEER, "NAME");
     }
 

@@ -20,8 +20,8 @@ public final class DiagnosticsHelp {
                             A line that starts with `note:` is advice, and does not change the exit status. You get one
                             if this node has refused a host with an unknown address, if the nodes run different
                             versions, if this node could use `--direct-routing`, `--ebpf` or `--multicast-snooping`, if
-                            `--ebpf` has no effect, or if nodes are sent all multicast groups despite snooping. With a
-                            password, a note may also suggest `--esp-offload`.""")
+                            `--ebpf` has no effect although the kernel supports it, or if nodes are sent all multicast
+                            groups despite snooping. With a password, a note may also suggest `--esp-offload`.""")
                     .exit(0, "No fault was found.")
                     .exit(1, "At least one fault was found.")
                     .exit(2, "The check could not be run."),
@@ -32,7 +32,8 @@ public final class DiagnosticsHelp {
                             endpoints afterwards, even if you press Ctrl-C.""")
                     .text("""
                             It tests reachability, round-trip time and MTU for each pair, also over IPv6. It measures the
-                            packet loss in each direction, and the throughput of a few pairs.""")
+                            packet loss in each direction, and the throughput of a few pairs. One run tests at most 200
+                            nodes.""")
                     .text("""
                             It also tests multicast. The endpoints join a random group, each sends a few datagrams, and
                             each must receive those of the others once. With `--multicast-snooping`, it checks that

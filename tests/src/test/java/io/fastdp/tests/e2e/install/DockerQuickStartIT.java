@@ -93,6 +93,7 @@ class DockerQuickStartIT {
                         + (Environment.encryptedOverlay().equals("fastdp")
                                 ? " and stays in the kernel\n"
                                 : ", but uses sleeve"));
+        assertThat(host1.shell("fastdp doctor --timeout=2m || true")).doesNotContain("note:");
         assertThat(host2.shell("busybox wget -qO- http://127.0.0.1:6782/status/page"))
                 .containsPattern(
                         "\"name\":\"demo\",\"subnet\":\"10.32.1.0/24\",\"isolated\":true.*\\[\"web\"][^}]*\"node\":\"host1\"");
