@@ -37,9 +37,8 @@ class MetricsDocumentTest {
     private static final Pattern LISTED = Pattern.compile(
             "`((?:weave_connection|weave_dns|weave_flows|weave_ip|weave_max_ips|weavenpc_|fastdp_|process_)[a-z_]*)[`{]");
 
-    /** The cells are one or more names with their labels, the type, the meaning, and optionally when to look. */
-    private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| (`[^|\\n]+`) \\| ([a-z]+) \\| [^|\\n]+ \\|[^|\\n]+\\|$");
+    /** The cells are one or more names with their labels, the type, and the meaning. */
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| (`[^|\\n]+`) \\| ([a-z]+) \\| [^|\\n]+ \\|$");
 
     private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE ([a-z_]+) ([a-z]+)$");
 

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AgentTableDocumentTest {
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(\\w+ fastdp[\\w-]*)` \\|");
+    /** The first cell of a row names one table, or two that differ only in their family. */
+    private static final Pattern ROW = Pattern.compile("(?m)(?:^\\| |\\G, )`(\\w+ fastdp[\\w-]*)`");
 
     @Test
     void manualListsExactlyTheRegisteredTables() throws IOException {

@@ -99,7 +99,7 @@ class KernelNumbersTest {
                         .map(each -> String.valueOf(each.priority))
                         .distinct()
                         .collect(Collectors.joining(", "));
-                assertThat(inManual("`" + name + "` \\| (.*?) \\|"))
+                assertThat(inManual("`" + name + "`(?:, `[^`]+`)? \\| (.*?) \\|"))
                         .as("%s", name)
                         .containsExactly(priorities.isEmpty() ? "–" : priorities);
             }

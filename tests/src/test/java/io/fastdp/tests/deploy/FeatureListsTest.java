@@ -53,7 +53,8 @@ class FeatureListsTest {
     void manualListsTheFeatureAndItsStatusLine(Feature.Declaration<?, ?> feature) throws IOException {
         Flag flag = feature.flags().get(0);
 
-        assertThat(page("reference/configuration.md")).contains("| `" + flag.dashed() + "` | `" + flag.name() + "` |");
+        assertThat(page("reference/configuration.md")).contains("| [`" + flag.dashed() + "`](");
+        assertThat(page("reference/commands.md")).contains("| `" + flag.name() + "` | Sets `" + flag.dashed() + "`");
         assertThat(page("operate/operations.md")).contains("`" + feature.label() + "`");
     }
 
