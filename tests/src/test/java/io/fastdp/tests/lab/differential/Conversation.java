@@ -178,10 +178,19 @@ final class Conversation implements AutoCloseable {
 
     void greet() throws IOException {
         for (int left = between(6, 10); left > 0; left--) {
-            greetings++;
-            transfer(client, server, GREETING_BYTES);
-            transfer(server, client, GREETING_BYTES);
+            greetOnce();
         }
+    }
+
+    void greetOnce() throws IOException {
+        greetings++;
+        transfer(client, server, GREETING_BYTES);
+        transfer(server, client, GREETING_BYTES);
+    }
+
+    /** Records how many of the connections have been new to each node's rules. The flow history counts the same. */
+    void recordOpenings() {
+        PosixSocket.withoutClosing(() -> transcript.add("new connections: " + network.openings(port)));
     }
 
     void transfer(PosixSocket from, PosixSocket to, int count) throws IOException {

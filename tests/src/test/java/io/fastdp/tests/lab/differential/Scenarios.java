@@ -5,9 +5,11 @@ import static io.fastdp.tests.lab.differential.Stage.AFTER_IDLING;
 import static io.fastdp.tests.lab.differential.Stage.AFTER_RESTART;
 import static io.fastdp.tests.lab.differential.Stage.START;
 
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.differential.PosixSocket.Option;
 import io.fastdp.tests.lab.differential.Scenario.Script;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -34,6 +36,8 @@ final class Scenarios {
         scenarios.addOpenings();
         scenarios.addIdleConnections();
         scenarios.addEndings();
+        scenarios.addQuickCloses();
+        scenarios.addLossyCloses();
         scenarios.addFailures();
         scenarios.addDatagrams();
         return scenarios.all;
@@ -151,6 +155,81 @@ final class Scenarios {
         });
     }
 
+    /** These closes follow the last data so soon that the cache carries them. */
+    private void addQuickCloses() {
+        byEitherEnd(
+                (name, script) -> all.add(new Scenario(name, AFTER_IDLING, talk -> {
+                    for (int i = 0; i < 4; i++) {
+                        talk.connectSilently();
+                        talk.greetOnce();
+                        script.play(talk);
+                    }
+                    talk.recordOpenings();
+                    talk.reconnectAfterChange();
+                })),
+                "connections of one request between the same ports",
+                Scenarios::close);
+        endsBy("a FIN behind unsent data", (talk, one, other) -> {
+            one.offer(talk.bytes(400_000));
+            close(talk, one, other);
+        });
+        endsBy("a reply after a FIN", (talk, one, other) -> {
+            one.shutdownOutput();
+            talk.readToEnd(other);
+            for (int i = 0; i < 3; i++) {
+                talk.transfer(other, one, talk.between(1, 200));
+            }
+            other.shutdownOutput();
+            talk.readToEnd(one);
+            talk.awaitClosed(other);
+        });
+        endsBy("a reset right after the sender's own FIN", (talk, one, other) -> {
+            one.shutdownOutput();
+            talk.readToEnd(other);
+            one.abort();
+            talk.awaitClosed(other);
+        });
+        endsBy("data for a closed socket", (talk, one, other) -> {
+            one.close();
+            talk.readToEnd(other);
+            other.send(talk.bytes(100));
+            talk.awaitClosed(other);
+        });
+    }
+
+    private void addLossyCloses() {
+        String firstFin = "tcp flags fin limit rate 1/hour burst 1 packets drop";
+        endsBy("a lost FIN", (talk, one, other) -> {
+            talk.filterAtServer("input", firstFin);
+            talk.greet();
+            close(talk, one, other);
+            talk.removeFilter();
+        });
+        endsAfter("a simultaneous close", talk -> {
+            talk.filterAtServer("input", firstFin);
+            talk.greet();
+            talk.client.shutdownOutput();
+            talk.server.shutdownOutput();
+            talk.readToEnd(talk.client);
+            talk.readToEnd(talk.server);
+            talk.awaitClosed(talk.server);
+            talk.removeFilter();
+        });
+        // The pauses between the retransmitted FINs grow beyond the lifetime of a reset connection's entry.
+        endsAfter("lost acknowledgements of the last FIN", talk -> {
+            talk.filterAtServer(
+                    "input", "tcp flags fin ct mark set 1 accept; tcp dport %d ct mark 1 drop".formatted(talk.port()));
+            talk.greet();
+            talk.client.shutdownOutput();
+            talk.readToEnd(talk.server);
+            talk.server.shutdownOutput();
+            talk.readToEnd(talk.client);
+            Await.pause(Duration.ofSeconds(2));
+            talk.removeFilter();
+            talk.awaitClosed(talk.server);
+        });
+    }
+
     private void addFailures() {
         all.add(new Scenario(TIMEOUT, START, talk -> {
             talk.connect();
@@ -217,14 +296,15 @@ final class Scenarios {
 
     /** The next connection between the same ports must inherit nothing. */
     private void endsBy(String ending, Action action) {
-        byEitherEnd(
-                (name, script) -> all.add(new Scenario(name, AFTER_IDLING, talk -> {
-                    talk.connect();
-                    script.play(talk);
-                    talk.reconnectAfterChange();
-                })),
-                ending,
-                action);
+        byEitherEnd(this::endsAfter, ending, action);
+    }
+
+    private void endsAfter(String name, Script ending) {
+        all.add(new Scenario(name, AFTER_IDLING, talk -> {
+            talk.connect();
+            ending.play(talk);
+            talk.reconnectAfterChange();
+        }));
     }
 
     private static void close(Conversation talk, PosixSocket first, PosixSocket second) throws IOException {

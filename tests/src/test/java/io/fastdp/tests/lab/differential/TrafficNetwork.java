@@ -41,9 +41,11 @@ final class TrafficNetwork implements AutoCloseable {
     private static final String HOST_RULES = """
             table inet host {
               set greetings { type inet_service; flags dynamic; size 4096; }
+              set openings { type inet_service; flags dynamic; size 4096; }
               chain forward {
                 type filter hook forward priority 0
                 ct state invalid drop
+                ct status ! confirmed add @openings { tcp dport counter }
                 meta l4proto { tcp, udp } meta length %2$d-%3$d add @greetings { th dport counter }
               }
               chain services { type nat hook prerouting priority -100; }
@@ -274,13 +276,23 @@ final class TrafficNetwork implements AutoCloseable {
     /** How many greetings to each port the rules of a node have seen, on the node that has seen most. */
     Map<Integer, Integer> filteredGreetings() {
         return nodes.stream()
-                .map(each -> each.node()
-                        .run("nft", "list set inet host greetings")
-                        .orFail()
-                        .output())
-                .flatMap(listing -> COUNTED.matcher(listing).results())
-                .collect(toMap(
-                        found -> Integer.valueOf(found.group(1)), found -> Integer.valueOf(found.group(2)), Math::max));
+                .flatMap(each -> packetsByPort(each, "greetings").entrySet().stream())
+                .collect(toMap(Map.Entry::getKey, Map.Entry::getValue, Math::max));
+    }
+
+    /** How many first packets of TCP connections to a port the rules of each node have seen. */
+    List<Integer> openings(int port) {
+        return nodes.stream()
+                .map(each -> packetsByPort(each, "openings").getOrDefault(port, 0))
+                .toList();
+    }
+
+    private static Map<Integer, Integer> packetsByPort(KubernetesNode node, String set) {
+        String listing =
+                node.node().run("nft", "list set inet host " + set).orFail().output();
+        return COUNTED.matcher(listing)
+                .results()
+                .collect(toMap(found -> Integer.valueOf(found.group(1)), found -> Integer.valueOf(found.group(2))));
     }
 
     /** The lower value that a metric has on the two nodes. */
