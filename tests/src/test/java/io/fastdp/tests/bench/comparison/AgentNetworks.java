@@ -80,18 +80,19 @@ final class AgentNetworks {
     }
 
     /** The tunnel of the latest release, whose speed the current one must match. */
-    static Ends releasedTunnel(Node one, Node two) {
-        return connect(launch(Releases.program(Need.LATEST_RELEASE), List.of(one, two), "--no-openvswitch"), one, two);
+    static Ends releasedTunnel(Node one, Node two, String... flags) {
+        Path program = Releases.program(Need.LATEST_RELEASE);
+        return connect(launch(program, List.of(one, two), "--no-openvswitch", flags), one, two);
     }
 
     /** The same for direct routing. */
-    static Ends releasedDirect(Node one, Node two) {
+    static Ends releasedDirect(Node one, Node two, String... flags) {
         return awaitDirect(
                 launch(
                         Releases.program(Need.LATEST_RELEASE),
                         List.of(one, two),
                         "--no-openvswitch",
-                        "--direct-routing"),
+                        ObjectArrays.concat("--direct-routing", flags)),
                 one,
                 two);
     }

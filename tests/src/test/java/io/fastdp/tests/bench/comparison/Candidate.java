@@ -15,6 +15,8 @@ enum Candidate {
     EBPF_VXLAN_SERVICE("fastdp, VXLAN devices, eBPF, through a Service", Style.PRODUCT, Network.CACHED_TUNNEL),
     RELEASED_DIRECT("latest release, direct routing", Style.OTHER, Network.RELEASED_DIRECT),
     RELEASED_VXLAN("latest release, VXLAN devices", Style.OTHER, Network.RELEASED_TUNNEL),
+    RELEASED_EBPF_DIRECT("latest release, direct routing, eBPF", Style.OTHER, Network.RELEASED_CACHED_DIRECT),
+    RELEASED_EBPF_VXLAN("latest release, VXLAN devices, eBPF", Style.OTHER, Network.RELEASED_CACHED_TUNNEL),
     NEW_POD("fastdp, VXLAN devices, while a pod is new", Style.PRODUCT, Network.GUARDED_AT_BRIDGE),
     DIRECT("fastdp, direct routing", Style.PRODUCT, Network.DIRECT_ROUTING),
     VXLAN("fastdp, VXLAN devices", Style.PRODUCT, Network.VXLAN_DEVICES),
@@ -67,7 +69,8 @@ enum Candidate {
 
     /** The comparisons with the latest release reveal regressions. They run only on request, and stay out of the manual. */
     boolean isForRegressions() {
-        return EnumSet.of(RELEASED_DIRECT, RELEASED_VXLAN, NEW_POD).contains(this);
+        return EnumSet.of(RELEASED_DIRECT, RELEASED_VXLAN, RELEASED_EBPF_DIRECT, RELEASED_EBPF_VXLAN, NEW_POD)
+                .contains(this);
     }
 
     /** Whether the traffic is the nodes' own, and not that of their pods. */

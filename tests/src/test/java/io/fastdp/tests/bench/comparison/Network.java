@@ -23,6 +23,8 @@ enum Network {
     GUARDED_AT_BRIDGE(AgentNetworks::kernel),
     RELEASED_TUNNEL(AgentNetworks::releasedTunnel),
     RELEASED_DIRECT(AgentNetworks::releasedDirect),
+    RELEASED_CACHED_TUNNEL((one, two) -> AgentNetworks.releasedTunnel(one, two, EBPF)),
+    RELEASED_CACHED_DIRECT((one, two) -> AgentNetworks.releasedDirect(one, two, EBPF)),
     SLEEVE(AgentNetworks::sleeve),
     ENCRYPTED_SLEEVE((one, two) -> AgentNetworks.sleeve(one, two, SharedPair.PASSWORD)),
     STATIC_VXLAN(StaticNetworks::vxlan),

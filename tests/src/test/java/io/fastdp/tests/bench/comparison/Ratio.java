@@ -58,6 +58,8 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
             new Ratio(Candidate.EBPF_NODES, Candidate.VXLAN_NODES, Map.of(Measure.UDP, Goal.atLeast(95))),
             new Ratio(Candidate.VXLAN, Candidate.RELEASED_VXLAN, goalsBesideTheRelease()),
             new Ratio(Candidate.DIRECT, Candidate.RELEASED_DIRECT, goalsBesideTheRelease()),
+            new Ratio(Candidate.EBPF_VXLAN, Candidate.RELEASED_EBPF_VXLAN, goalsBesideTheRelease()),
+            new Ratio(Candidate.EBPF_DIRECT, Candidate.RELEASED_EBPF_DIRECT, goalsBesideTheRelease()),
             new Ratio(Candidate.NEW_POD, Candidate.RELEASED_VXLAN, Map.of()),
             new Ratio(Candidate.VXLAN_NODES, Candidate.NODES, Map.of(Measure.UDP, Goal.atLeast(98))),
             new Ratio(Candidate.DIRECT_NODES, Candidate.NODES, Map.of()),
@@ -78,7 +80,6 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
         return Optional.ofNullable(goals.get(measure));
     }
 
-    /** One goal for all measures of TCP throughput, and a goal for one other measure. */
     /** No measure may be more than 2 % worse than in the latest release. */
     private static Map<Measure, Goal> goalsBesideTheRelease() {
         Map<Measure, Goal> goals = goals(Goal.atLeast(98), Measure.ROUND_TRIP, Goal.atMost(102));
@@ -87,6 +88,7 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
         return goals;
     }
 
+    /** One goal for all measures of TCP throughput, and a goal for one other measure. */
     private static Map<Measure, Goal> goals(Goal throughput, Measure other, Goal ofOther) {
         Map<Measure, Goal> goals = new EnumMap<>(Map.of(other, ofOther));
         List.of(Measure.STREAM_OFFLOAD, Measure.STREAM_PLAIN, Measure.TCP_OFFLOAD, Measure.TCP_PLAIN)

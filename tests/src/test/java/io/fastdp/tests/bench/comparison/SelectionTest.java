@@ -15,7 +15,7 @@ class SelectionTest {
 
         assertThat(selection.candidates())
                 .noneMatch(Candidate::isForRegressions)
-                .hasSize(Candidate.values().length - 3);
+                .hasSize(Candidate.values().length - 5);
         assertThat(Selection.parse("releases").candidates()).containsExactly(Candidate.values());
         assertThat(selection.measures()).containsExactly(Measure.values());
         assertThat(selection.isComplete()).isTrue();

@@ -36,8 +36,13 @@ class SwarmBench {
     /** The agent has compiled its code after about 5000 lookups. */
     private static final int LOOKUP_WARM_UP_ROUNDS = 120;
 
-    private static final Map<Measure, Goal> GOALS =
-            Map.of(Measure.TCP_OFFLOAD, Goal.atLeast(100), Measure.ROUND_TRIP, Goal.atMost(100));
+    private static final Map<Measure, Goal> GOALS = Map.of(
+            Measure.TCP_OFFLOAD,
+            Goal.atLeast(100),
+            Measure.ROUND_TRIP,
+            Goal.atMost(100),
+            Measure.ONE_REQUEST,
+            Goal.atMost(120));
 
     private final Map<String, Ends> paths = new LinkedHashMap<>();
 
