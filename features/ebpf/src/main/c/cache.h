@@ -37,6 +37,8 @@ HELPER(long, clone_redirect, struct __sk_buff *skb, __u32 link, __u64 flags);
 HELPER(long, redirect, __u32 link, __u64 flags);
 HELPER(long, redirect_peer, __u32 link, __u64 flags);
 
+#define SECOND 1000000000ull
+
 // BPF_F_ADJ_ROOM_DECAP_L3_IPV6, which headers before Linux 6.3 lack.
 #define DECAPSULATE_IPV6 (1ull << 8)
 
@@ -86,6 +88,14 @@ enum way {
     AMBIGUOUS = WAYS
 };
 
+// How many FINs the cache has carried in a hop's own direction, and in the opposite one. Each byte has one writer.
+union fins {
+    struct {
+        __u8 own, opposite;
+    };
+    __u16 both;
+};
+
 // What the ordinary path has done to a packet of one flow.
 struct hop {
     struct flow arrives; // The key is its digest. It comes first, so that a reader notices when the element is reused.
@@ -95,6 +105,7 @@ struct hop {
     __u32 in, out;                      // The links on which packets must arrive and will leave.
     __u32 tunnel_port;                  // The tunnel port through which the frame has left the bridge, if known.
     __u32 longest, longest_segment;     // The largest sizes that the ordinary path has carried.
+    union fins fins, answered;          // They differ until conntrack has seen this flow's next packet after a FIN.
     __u8 way, translated, any_receiver;
     struct mac sender, receiver;        // The MAC addresses with which frames must arrive.
     struct __attribute__((aligned(2))) {
@@ -128,6 +139,12 @@ struct note {
     __u32 port;
     __be32 sequence, acknowledgement;
     struct mac receiver;
+};
+
+// The last SYN-ACK from another node that the ordinary path has given to a container on one processor.
+struct answer {
+    struct hop hop;
+    __u32 end, ingress;
 };
 
 // A TCP connection as the container at a port sees it. IPv6 addresses are folded, because a short key is found faster.
@@ -172,5 +189,13 @@ MAP(flows, LRU_HASH, __u64, struct hop, 16384);
 // The next agent adopts this map. It needs another name if the meaning of its structs changes.
 MAP(progress_v1, LRU_HASH, struct connection, struct progress, 65536);
 MAP(notes, PERCPU_ARRAY, __u32, struct note, 1);
+MAP(answers, PERCPU_ARRAY, __u32, struct answer, 1);
+// By is_ipv6, the link at which conntrack gets the copies of closes.h. With 0, a close takes the ordinary path.
+MAP(copy_links, ARRAY, __u32, __u32, 2);
 MAP(totals, PERCPU_ARRAY, __u32, struct count, WAYS);
 MAP(sent_directly, LRU_PERCPU_HASH, struct direct_path, struct count, 2048);
+
+INLINE void *only_value(struct map *map) {
+    __u32 zero = 0;
+    return map_lookup_elem(map, &zero);
+}

@@ -45,16 +45,19 @@ INLINE void advance(struct progress *progress, const struct packet *packet, enum
     progress->streams[!direction].acknowledged = BE32(packet->acknowledgement);
 }
 
-// Follows a packet that conntrack does not see. The flow is the packet's as the container at that port sees it.
-INLINE void follow_cached(const struct packet *packet, const struct flow *flow, __u32 port, enum direction direction) {
+// Follows a packet that the cache carries. The flow is the packet's as the container at that port sees it.
+INLINE void follow_cached(const struct packet *packet, const struct flow *flow, __u32 port, enum direction direction,
+                          int is_closing) {
     if (flow->protocol != IPPROTO_TCP) return;
     struct connection connection = connection_of(flow, port, direction);
     struct progress *progress = map_lookup_elem(&progress_v1, &connection);
-    if (progress) {
+    if (!progress) {
+        if (!is_closing) start_following(&connection, packet, direction, 1);
+    } else if (packet->tcp_flags & TCP_FIN) {
+        map_delete_elem(&progress_v1, &connection);
+    } else {
         advance(progress, packet, direction);
         progress->was_cached = 1;
-    } else {
-        start_following(&connection, packet, direction, 1);
     }
 }
 

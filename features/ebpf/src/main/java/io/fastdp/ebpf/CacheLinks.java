@@ -5,7 +5,9 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -80,6 +82,21 @@ final class CacheLinks {
                         .isPresent())
                 .map(Link::index)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns a link, unless it would discard a unicast packet in a multicast frame before conntrack sees it. */
+    Optional<LinkIndex> receiver(String name, IpVersion version) throws IOException {
+        if (version == IpVersion.IPV6) {
+            for (String setting : List.of("disable_ipv6", "drop_unicast_in_l2_multicast")) {
+                if (!Sysctl.read("ipv6/conf/" + name + "/" + setting).equals(Optional.of("0"))) {
+                    return Optional.empty();
+                }
+            }
+        }
+        return links.values().stream()
+                .filter(link -> link.name().equals(name))
+                .map(Link::index)
+                .findFirst();
     }
 
     boolean hasIngressFilter(LinkIndex card) throws NetlinkException {

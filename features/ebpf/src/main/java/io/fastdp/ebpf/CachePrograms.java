@@ -2,6 +2,7 @@ package io.fastdp.ebpf;
 
 import io.fastdp.ebpf.CacheTraffic.DirectPath;
 import io.fastdp.ebpf.CacheTraffic.Way;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.PacketCount;
@@ -133,6 +134,14 @@ final class CachePrograms implements Closeable {
     /** Voids all entries. */
     void clear() throws NetlinkException {
         get(Program.CLEAR).run(ANY_FRAME, BpfProgram.Context.NONE);
+    }
+
+    /** Sets the link at which conntrack gets copies of a connection's last packets. Without one, they are not cached. */
+    void setCopyLink(IpVersion version, Optional<LinkIndex> link) throws NetlinkException {
+        ByteBuffer key = struct(Integer.BYTES).putInt(version == IpVersion.IPV6 ? 1 : 0);
+        ByteBuffer value =
+                struct(Integer.BYTES).putInt(link.map(LinkIndex::value).orElse(0));
+        map("copy_links").put(key.array(), value.array());
     }
 
     /** How many addresses of containers the programs can know. */

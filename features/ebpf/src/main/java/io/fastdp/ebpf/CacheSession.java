@@ -3,6 +3,7 @@ package io.fastdp.ebpf;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.ebpf.CachePrograms.Program;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.bpf.Tcx.Direction;
@@ -95,6 +96,10 @@ final class CacheSession {
             TrackedEntries.relaxChecks();
             if (tables.followBridgeNetfilter()) {
                 programs.clear();
+            }
+            for (IpVersion version : IpVersion.values()) {
+                programs.setCopyLink(
+                        version, tables.isTracked(version) ? links.receiver(bridge, version) : Optional.empty());
             }
             programs.renewLease();
             traffic = programs.traffic();

@@ -25,9 +25,11 @@ import java.util.Set;
 
 /**
  * The rules of the cache. The table {@code inet fastdp-ebpf} marks the bridged packets of established connections that the host's rules
- * have accepted, so that the programs learn from them. It also drops the notices of {@code resets.h}. Pure.
+ * have accepted, so that the programs learn from them. It also drops the notices of {@code resets.h}, and the copies of {@code
+ * closes.h}. Pure.
  *
  * <pre>
+ * chain prerouting        a copy → drop
  * chain forward           a notice → goto drop-notice
  *                         bridged and established, without source NAT or a helper → goto mark-established
  * chain mark-established  a reset → clear the connection's mark and accept; DNS → accept; TCP → mark the connection
@@ -77,7 +79,11 @@ final class MarkRules {
         NftRule notices = tcp().is(TCP_NUMBERS, NOTICE_NUMBERS).goTo(NOTICE);
         // A reset clears the connection's mark, so that its entry expires. The notice of a stray reset restores it.
         NftRule restores = NftRule.builder().setConnectionMark(CONNECTION).goOn();
+        NftRule copies = NftRule.builder()
+                .is(PacketField.MARK, u32(AgentMark.CLOSING_COPY.bits()))
+                .drop();
         return new TableContent()
+                .chain(HookPriority.EBPF_COPIES.chain(NftHook.PREROUTING), List.of(copies))
                 .chain(NftChain.of(NOTICE), List.of(restores, NftRule.builder().drop()))
                 .chain(NftChain.of(MARK), marks)
                 .chain(HookPriority.EBPF.chain(NftHook.FORWARD), List.of(notices, selects));

@@ -45,6 +45,11 @@ final class MarkTables implements Closeable {
         return true;
     }
 
+    /** Whether conntrack saw the bridged packets of this IP version at the last update. */
+    boolean isTracked(IpVersion version) {
+        return bypassing != null && !bypassing.contains(version);
+    }
+
     /** Undoes other programs' changes, and returns whether there were any. */
     boolean repair() throws NetlinkException {
         boolean repaired = tracked.repair();

@@ -10,164 +10,29 @@ import static io.fastdp.netlink.TestNamespace.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.fastdp.ebpf.CachePrograms.Container;
 import io.fastdp.ebpf.CachePrograms.Program;
 import io.fastdp.ebpf.TestFrame.TunnelEnd;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.KernelAccess;
-import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.PacketCount;
-import io.fastdp.netlink.TestNamespace;
 import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.bpf.BpfProgram.Context;
 import io.fastdp.netlink.bpf.BpfProgram.Outcome;
 import io.fastdp.netlink.bpf.Tcx;
-import io.fastdp.netlink.packet.InternetChecksum;
-import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the real programs in the running kernel, with {@code BPF_PROG_TEST_RUN}. */
-class CacheProgramsKernelTest {
-    private static final int ORDINARY = -1;
-    private static final int REDIRECT = 7;
-    private static final int PORT = 11;
-    private static final int OTHER_PORT = 12;
-    private static final int CARD = 13;
-    private static final int TUNNEL_PORT = 14;
-    private static final int OTHER_TUNNEL_PORT = 15;
-    private static final int TUNNEL_BYTES = 50;
-    private static final int FIN = 1;
-    private static final int SYN = 2;
-    private static final int RST = 4;
-    private static final Duration LIFETIME = Duration.ofSeconds(1);
-
-    private static final MacAddress POD_MAC = MacAddress.parse("02:00:00:00:0a:01");
-    private static final MacAddress OTHER_MAC = MacAddress.parse("02:00:00:00:0a:02");
-    private static final MacAddress REMOTE_MAC = MacAddress.parse("02:00:00:00:0a:03");
-    private static final MacAddress BRIDGE_MAC = MacAddress.parse("02:00:00:00:0b:01");
-    private static final TunnelEnd HERE = new TunnelEnd(MacAddress.parse("02:00:00:00:0c:01"), address("192.0.2.1"), 5);
-    private static final TunnelEnd THERE =
-            new TunnelEnd(MacAddress.parse("02:00:00:00:0c:02"), address("192.0.2.2"), 9);
-
-    private TestNamespace host;
-    private CachePrograms programs;
-
-    private interface Steps {
-        void run() throws IOException;
-    }
-
-    @BeforeEach
-    void load() throws IOException {
-        host = TestNamespace.create();
-        KernelAccess.require(new Tcx().isSupported(), "needs tcx of Linux 6.6");
-        host.run(
-                "sh",
-                "-ec",
-                "ip link add pod index 11 type veth peer name other index 12; ip link add card index 13 address "
-                        + HERE.mac()
-                        + " type veth peer name cable index 20; ip link add tunnel index 14 type veth peer name second index 15");
-        programs = CachePrograms.load(CachePrograms.Predecessor.NONE);
-        programs.turnOn(TestFrame.VXLAN_PORT, Optional.of(IpPrefix.parse("10.32.0.0/12")));
-        for (IpVersion version : IpVersion.values()) {
-            programs.put(end(version, "10.32.0.7").getAddress(), new Container(new LinkIndex(PORT), POD_MAC));
-            programs.put(end(version, "10.32.0.8").getAddress(), new Container(new LinkIndex(OTHER_PORT), OTHER_MAC));
-        }
-    }
-
-    @AfterEach
-    void unload() {
-        if (programs != null) {
-            programs.close();
-        }
-        if (host != null) {
-            host.close();
-        }
-    }
-
-    private static InetSocketAddress end(IpVersion version, String ipv4) {
-        return new InetSocketAddress(
-                address(version == IpVersion.IPV4 ? ipv4 : "fd00::" + ipv4), 4000 + ipv4.hashCode() % 1000);
-    }
-
-    private static TestFrame outgoing(IpVersion version) {
-        return new TestFrame(
-                REMOTE_MAC, POD_MAC, end(version, "10.32.0.7"), end(version, "10.40.0.7"), TestFrame.ACK, 100);
-    }
-
-    /** Runs steps in the namespace. They are repeated if the machine has stalled for so long that entries expired. */
-    private void scenario(Steps steps) throws IOException {
-        host.call(() -> {
-            while (true) {
-                programs.clear();
-                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(30));
-                long start = System.nanoTime();
-                programs.renewLease();
-                try {
-                    steps.run();
-                    return true;
-                } catch (AssertionError e) {
-                    if (System.nanoTime() - start < LIFETIME.toNanos() / 2) {
-                        throw e;
-                    }
-                }
-            }
-        });
-    }
-
-    private Outcome run(Program program, int link, byte[] frame) throws NetlinkException {
-        return programs.get(program).run(frame, new Context(link, 0, 0, 0));
-    }
-
-    private void learn(Program program, Context context, byte[] frame) throws NetlinkException {
-        assertOrdinary(programs.get(program).run(frame, context), frame);
-    }
-
-    private void learnTunnel(TestFrame frame, int mark) throws NetlinkException {
-        learn(TO_NET, new Context(CARD, 0, mark, 0), frame.inTunnel(HERE, THERE));
-        learn(TO_POD, new Context(PORT, CARD, mark, 0), frame.reversed().bytes());
-    }
-
-    private static void assertOrdinary(Outcome outcome, byte[] frame) {
-        assertThat(outcome.action()).isEqualTo(ORDINARY);
-        assertThat(outcome.frame()).isEqualTo(frame);
-    }
-
-    private void assertOrdinary(Program program, int link, byte[] frame) throws NetlinkException {
-        assertOrdinary(run(program, link, frame), frame);
-    }
-
-    private static void assertRedirected(Outcome outcome, byte[] expected) {
-        assertThat(outcome.action()).isEqualTo(REDIRECT);
-        assertThat(outcome.frame()).isEqualTo(expected);
-    }
-
-    /** The IPv4 header around an IPv6 packet has a random id, and so a checksum of its own. */
-    private static void assertEncapsulated(Outcome outcome, TestFrame inner) {
-        byte[] expected = inner.inTunnel(HERE, THERE);
-        if (IpVersion.of(inner.to().getAddress()) == IpVersion.IPV6) {
-            System.arraycopy(outcome.frame(), 18, expected, 18, 2);
-            System.arraycopy(outcome.frame(), 24, expected, 24, 2);
-            assertThat(InternetChecksum.of(0, expected, 14, 20)).isZero();
-        }
-        assertRedirected(outcome, expected);
-    }
-
+class CacheProgramsKernelTest extends LoadedPrograms {
     @ParameterizedTest
     @EnumSource
     void repeatsWhatTheTunnelDid(IpVersion version) throws IOException {
@@ -343,6 +208,30 @@ class CacheProgramsKernelTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void learnsTheWayBackFromASynAckOnceTheClientHasAnsweredIt(IpVersion version) throws IOException {
+        TestFrame out = outgoing(version);
+        byte[] reply = out.reversed().inTunnel(THERE, HERE);
+        scenario(() -> {
+            for (boolean isAnswered : List.of(false, true)) {
+                // Every test frame acknowledges a SYN and 1000 bytes.
+                TestFrame synAck = out.reversed().withFlags(TestFrame.ACK | SYN).withPayload(isAnswered ? 1000 : 0);
+                // The programs match the two packets on one CPU, and this thread may move.
+                for (int attempt = 0; attempt < 10; attempt++) {
+                    learn(TO_POD, new Context(PORT, CARD, ESTABLISHED, 0), synAck.bytes());
+                    assertOrdinary(FROM_NET, CARD, reply);
+                    learn(TO_NET, new Context(CARD, 0, ESTABLISHED, 0), out.inTunnel(HERE, THERE));
+                    if (run(FROM_NET, CARD, reply).action() == REDIRECT) {
+                        break;
+                    }
+                }
+
+                assertThat(run(FROM_NET, CARD, reply).action()).isEqualTo(isAnswered ? REDIRECT : ORDINARY);
+            }
+        });
+    }
+
     @Test
     void learnsNeitherFromUnmarkedPacketsNorFromThoseThatOnlyArrive() throws IOException {
         TestFrame out = outgoing(IpVersion.IPV4);
@@ -359,7 +248,7 @@ class CacheProgramsKernelTest {
     }
 
     @Test
-    void finSynAndRstEndBothDirections() throws IOException {
+    void finSynAndRstOnTheOrdinaryPathEndBothDirections() throws IOException {
         TestFrame out = outgoing(IpVersion.IPV4);
         for (int flag : List.of(FIN, SYN, RST)) {
             scenario(() -> {

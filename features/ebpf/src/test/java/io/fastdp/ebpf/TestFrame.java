@@ -49,7 +49,7 @@ record TestFrame(
         checked.putShort((short) from.getPort())
                 .putShort((short) to.getPort())
                 .putInt(1000)
-                .putInt(2000);
+                .putInt(2001);
         checked.put((byte) 0x50).put((byte) flags).putShort((short) 512);
         checked.putShort(start + 16, InternetChecksum.of(0, checked.array(), 0, checked.capacity()));
         return frame(toMac, fromMac, from.getAddress(), to.getAddress(), TCP, checked.position(start));

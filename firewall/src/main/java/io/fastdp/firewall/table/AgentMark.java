@@ -25,7 +25,9 @@ public enum AgentMark {
      */
     SECONDARY(Kind.PACKET_VALUE, 0x105d),
     /** The packet is a copy from which {@code resets.h} makes a notice. Its lowest 9 bits vary, and netfilter never sees it. */
-    RESET_COPY(Kind.PACKET_VALUE, 0xfa57_d000);
+    RESET_COPY(Kind.PACKET_VALUE, 0xfa57_d000),
+    /** The packet is a copy that {@code closes.h} shows to conntrack. The original briefly has the next value. */
+    CLOSING_COPY(Kind.PACKET_VALUE, 0xfa57_d200);
 
     enum Kind {
         /** Bits of the packet mark, whose other bits stay. */

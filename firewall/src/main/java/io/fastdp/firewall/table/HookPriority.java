@@ -68,6 +68,8 @@ public enum HookPriority {
     IPSEC_NAT(AgentTable.IPSEC, Layer.IP, -199, PREROUTING, INPUT, OUTPUT, POSTROUTING),
     /** Before the NAT chains of other programs, because the first translation skips the remaining ones. */
     FLOWS_PASSED(AgentTable.FLOWS, Layer.IP, -198, POSTROUTING),
+    /** After conntrack, and before the mangle table (-150), whose rules may change the mark. */
+    EBPF_COPIES(AgentTable.EBPF, Layer.IP, -195, PREROUTING),
     /** After conntrack, and before NAT. */
     CONNTRACK(AgentTable.CONNTRACK, Layer.IP, -190, PREROUTING),
     /** After the DNAT of other programs (-100). */

@@ -131,7 +131,8 @@ class KernelNumbersTest {
     @CsvSource({
         "cache.h,ESTABLISHED,CACHE_ESTABLISHED",
         "cache.h,TRANSLATED,CACHE_TRANSLATED",
-        "resets.h,COPY,RESET_COPY"
+        "resets.h,COPY,RESET_COPY",
+        "closes.h,CLOSING_COPY,CLOSING_COPY"
     })
     void ebpfProgramsUseTheRegisteredMarks(String header, String macro, AgentMark mark) throws IOException {
         assertThat(hex(find("../features/ebpf/src/main/c/" + header, "#define " + macro + " 0x(\\w+)")))
