@@ -4,7 +4,6 @@ import io.fastdp.base.file.IoReason;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.text.TextDecoder;
-import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.policy.manifest.ManifestParser.Document;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.ClusterPolicyReader;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +38,10 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
     /** The limit on values in all policies, after YAML aliases are expanded. */
     private static final int MAX_VALUES = 1_000_000;
 
-    private static final Pattern ODD_SPACE = Pattern.compile("(?m)^[^#\\n\\r]*?([\\p{Zs}\\x{200B}&&[^ ]])");
+    private static final char ZERO_WIDTH_SPACE = 0x200B;
 
     private static final String KIND = "NetworkPolicy";
+    private static final Pattern SIMILAR_KIND = Pattern.compile("(?i)network.?polic(y|ies)|netpol");
     private static final String VERSION = "networking.k8s.io/v1";
     /** Custom resources have a dot in their group, and some network plugins call theirs NetworkPolicy too. */
     private static final Pattern CUSTOM_VERSION =
@@ -51,7 +50,11 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
     /** The namespaces that the policies concern; empty for all, if there is a cluster policy. */
     public List<String> namespaces() {
         List<String> all = policies.stream()
-                .map(each -> ObjectMeta.of(JsonField.root(each)).namespace())
+                .map(each -> JsonField.root(each)
+                        .get("metadata")
+                        .get("namespace")
+                        .optional(JsonField::string)
+                        .orElse(""))
                 .distinct()
                 .toList();
         return all.contains("") ? List.of() : all;
@@ -94,14 +97,19 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
 
     /** Finds the first character outside comments that looks like a space, but is text to YAML. Web pages have such. */
     private static Optional<String> oddSpace(String text) {
-        Matcher found = ODD_SPACE.matcher(text);
-        return found.find()
-                ? Optional.of(
+        boolean isComment = false;
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            isComment = each == '#' || (isComment && each != '\n' && each != '\r');
+            if (each > '~'
+                    && !isComment
+                    && (Character.getType(each) == Character.SPACE_SEPARATOR || each == ZERO_WIDTH_SPACE)) {
+                return Optional.of(
                         "%d: there is a no-break or invisible space (U+%04X), which YAML takes for text: replace it with a plain space"
-                                .formatted(
-                                        text.substring(0, found.end()).lines().count(),
-                                        (int) found.group(1).charAt(0)))
-                : Optional.empty();
+                                .formatted(text.substring(0, i + 1).lines().count(), (int) each));
+            }
+        }
+        return Optional.empty();
     }
 
     private static String text(String file) throws IOException {
@@ -157,7 +165,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
                 policies.add(clusterPolicy(object, name, version, line));
                 return;
             }
-            if (!own.matches("(?i)network.?polic(y|ies)|netpol")
+            if (!SIMILAR_KIND.matcher(own).matches()
                     || CUSTOM_VERSION.matcher(version).matches()) {
                 skip(own, version, name, line);
                 return;

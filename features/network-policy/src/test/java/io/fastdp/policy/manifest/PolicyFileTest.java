@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -273,5 +275,46 @@ class PolicyFileTest {
         assertThatThrownBy(() -> read(POLICY.replace("  name", "\u00a0\u00a0name")))
                 .hasMessageContaining("Line 4: there is a no-break or invisible space (U+00A0)");
         assertThat(read("#\u00a0a comment\n" + POLICY).warnings()).isEmpty();
+    }
+
+    @Test
+    void valueOfSeveralMegabytesIsRead() throws IOException {
+        String value = "x\uD83D\uDE00".repeat(1 << 20);
+
+        PolicyFile file = read("apiVersion: v1\nkind: Secret\nmetadata: {name: " + value + "}\n---\n" + POLICY);
+
+        assertThat(file.skipped()).containsExactly("Secret " + value);
+        assertThat(names(file)).containsExactly("shop/db");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"- a\n", "a: b\n", "a,", "[", "? a\n"})
+    void tooManyEntriesAreRefusedWithTheLimit(String entry) {
+        assertThatThrownBy(() -> read(entry.repeat(1_000_001)))
+                .hasMessageContaining("more than 1000000 fields and list items");
+    }
+
+    @Test
+    void mergedFieldsOfAllDocumentsCountAsEntries() {
+        String fields = IntStream.range(0, 1000).mapToObj(i -> "k" + i + ": v").collect(Collectors.joining(", "));
+        String document = "a: &a {" + fields + "}\nb: {<<: [" + "*a, ".repeat(400) + "]}\n---\n";
+
+        assertThatThrownBy(() -> read(document.repeat(3))).hasMessageContaining("more than 1000000 fields");
+    }
+
+    @Test
+    void ownFieldsOverrideMergedOnesAndEarlierMergesLaterOnes() throws IOException {
+        String text = POLICY.replace(
+                "{app: db, since: 2024-01-01}", "{<<: [&a {app: a, tier: a}, {tier: b, zone: b}, *a], app: own}");
+
+        PolicyFile file = read(text);
+
+        assertThat(PolicyReader.read(file.policies().get(0)).subjects()).hasToString("app=own,tier=a,zone=b");
+        assertThat(file.warnings()).isEmpty();
+    }
+
+    @Test
+    void deepNestingIsRefused() {
+        assertThatThrownBy(() -> read("a:\t" + "[".repeat(100_000))).hasMessageContaining("more than 50 levels");
     }
 }
