@@ -15,6 +15,7 @@ import io.fastdp.agent.diagnostics.DockerCheck;
 import io.fastdp.agent.diagnostics.KubeletReportCheck;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.kubernetes.KubernetesIntegration;
+import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonRecord;
@@ -61,6 +62,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -143,9 +145,14 @@ public final class DoctorCommand {
         AgentClient client = new AgentClient(address);
         Optional<String> node = options.option(Option.DOCTOR_NODE);
         // --fix repairs only this node, so the others are not queried.
-        Future<List<RpcReply<Response>>> replies = options.has(Option.LOCAL) || options.has(Option.FIX)
+        boolean isLocal = options.has(Option.LOCAL) || options.has(Option.FIX);
+        Future<List<RpcReply<Response>>> replies = isLocal
                 ? CompletableFuture.completedFuture(List.of())
                 : queryOtherNodes(new PeerRpcClient(client), node, timeout);
+        // This asks all nodes too, so a silent node would otherwise be waited for twice.
+        Future<NodeTable> members = isLocal || node.isPresent()
+                ? CompletableFuture.completedFuture(NodeTable.EMPTY)
+                : inBackground(() -> NodesCommand.fetch(client));
         ClusterFindings findings = new ClusterFindings();
         DoctorCoverage coverage = new DoctorCoverage();
         NodeVersions versions = new NodeVersions();
@@ -180,7 +187,7 @@ public final class DoctorCommand {
         }
         advice.addAll(DoctorNote.ofIsolation(isolating));
         if (hasAgent && node.isEmpty() && coverage.hasOtherNodes()) {
-            advice.addAll(differences(client, coverage));
+            advice.addAll(differences(members, coverage));
         }
         if (versions.areAllOthersWeaveNet()) {
             advice.removeIf(note -> note.details() instanceof DoctorNote.NeedsOtherAgents);
@@ -189,24 +196,30 @@ public final class DoctorCommand {
     }
 
     /** Differences are no faults, because they are the normal state while a setting is being changed. */
-    private static List<DoctorNote> differences(AgentClient client, DoctorCoverage coverage) {
+    private static List<DoctorNote> differences(Future<NodeTable> members, DoctorCoverage coverage) {
         try {
-            return NodesCommand.fetch(client).differences().stream()
+            return members.get().differences().stream()
                     .map(text -> new DoctorNote(text, "make all members agree; `fastdp nodes` shows which ones differ"))
                     .toList();
-        } catch (IOException e) {
-            coverage.addUnseen("the members' settings: " + e.getMessage());
-            return List.of();
+        } catch (ExecutionException e) {
+            coverage.addUnseen("the members' settings: " + Futures.cause(e).getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
+        return List.of();
     }
 
     private static Future<List<RpcReply<Response>>> queryOtherNodes(
             PeerRpcClient others, Optional<String> node, DoctorTimeout timeout) {
-        FutureTask<List<RpcReply<Response>>> task = new FutureTask<>(() -> others.request(
+        return inBackground(() -> others.request(
                 DoctorRpcHandler.KIND,
                 DoctorRpcHandler.Request.of(timeout),
                 node.stream().toList(),
                 timeout.otherNodes()));
+    }
+
+    private static <T> Future<T> inBackground(Callable<T> request) {
+        FutureTask<T> task = new FutureTask<>(request);
         Threads.start("fastdp-doctor-others", task);
         return task;
     }
