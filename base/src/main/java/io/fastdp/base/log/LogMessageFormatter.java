@@ -48,7 +48,11 @@ public final class LogMessageFormatter {
 
     /** Escapes control characters and invisible ones, so that a peer's nickname cannot forge a log line. */
     public static String singleLine(String text) {
-        if (text.chars().noneMatch(LogMessageFormatter::isControl)) {
+        int clean = 0;
+        while (clean < text.length() && !isControl(text.charAt(clean))) {
+            clean++;
+        }
+        if (clean == text.length()) {
             return text;
         }
         StringBuilder escaped = new StringBuilder(text.length() + 8);

@@ -10,6 +10,7 @@ import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /** The commands of a feature, and the forms that it adds to {@code status} and {@code trace}. */
@@ -21,6 +22,8 @@ public interface FeatureCommands {
         Console console();
 
         InputStream standardInput();
+
+        Map<String, String> environment();
 
         AgentClient agent() throws IOException;
 

@@ -1,5 +1,7 @@
 package io.fastdp.policy;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.fastdp.policy.model.LabelSelector;
 import io.fastdp.policy.model.LabelSelector.Operator;
 import io.fastdp.policy.model.LabelSelector.Requirement;
@@ -9,6 +11,8 @@ import io.fastdp.policy.model.PodSelector;
 import io.fastdp.policy.model.PortName;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +25,7 @@ import java.util.Set;
  * one thread.
  *
  * <p>A set with a selector is stored under one label that the selector requires, so only the few pods with that label
- * find it. A set of named ports is stored under the port names.
+ * find it. Of several such labels, it gets the one that has the fewest sets so far. A set of named ports is stored under the port names.
  *
  * @param <T> the type of the value that is stored for each set
  */
@@ -48,13 +52,23 @@ final class LabelIndex<T> {
     private final Map<Trait, Set<T>> byTrait = new HashMap<>();
 
     void add(PodSetDefinition id, T value) {
-        traits(id)
-                .forEach(trait -> byTrait.computeIfAbsent(trait, key -> new LinkedHashSet<>())
-                        .add(value));
+        List<Trait> chosen = choices(id).stream()
+                .flatMap(all -> Collections.min(all, Comparator.comparingInt(this::load)).stream())
+                .toList();
+        chosen.forEach(trait ->
+                byTrait.computeIfAbsent(trait, key -> new LinkedHashSet<>()).add(value));
+    }
+
+    private int load(List<Trait> traits) {
+        int load = 0;
+        for (Trait each : traits) {
+            load += byTrait.getOrDefault(each, Set.of()).size();
+        }
+        return load;
     }
 
     void remove(PodSetDefinition id, T value) {
-        for (Trait trait : traits(id)) {
+        for (Trait trait : Iterables.concat(Iterables.concat(choices(id)))) {
             byTrait.computeIfPresent(trait, (key, all) -> {
                 all.remove(value);
                 return all.isEmpty() ? null : all;
@@ -62,32 +76,34 @@ final class LabelIndex<T> {
         }
     }
 
-    private static Set<Trait> traits(PodSetDefinition id) {
-        Set<Trait> traits = new LinkedHashSet<>();
+    /** For each selector or port of a set, the lists of properties under which it can be stored. */
+    private static List<List<List<Trait>>> choices(PodSetDefinition id) {
+        List<List<List<Trait>>> choices = new ArrayList<>();
         if (id instanceof PodSetDefinition.Selected selected) {
             for (PodSelector each : selected.any()) {
-                List<Trait> any = traits(each.pods(), Trait.Kind.LABEL);
+                List<List<Trait>> any = traits(each.pods(), Trait.Kind.LABEL);
                 if (any.isEmpty()) {
                     any = traits(each.namespaces(), Trait.Kind.NAMESPACE_LABEL);
                 }
-                traits.addAll(any.isEmpty() ? List.of(Trait.NONE) : any);
+                choices.add(any.isEmpty() ? List.of(List.of(Trait.NONE)) : any);
             }
         } else if (id instanceof PodSetDefinition.Named named) {
-            named.any().forEach(port -> traits.add(Trait.of(port)));
+            named.any().forEach(port -> choices.add(List.of(List.of(Trait.of(port)))));
         }
-        return traits;
+        return choices;
     }
 
-    /** The properties of which a pod must have one; none if the selector requires no value. */
-    private static List<Trait> traits(LabelSelector selector, Trait.Kind kind) {
+    /** For each requirement that lists values, the properties of which a pod must have one. */
+    private static List<List<Trait>> traits(LabelSelector selector, Trait.Kind kind) {
+        List<List<Trait>> all = new ArrayList<>();
         for (Requirement each : selector.requirements()) {
-            if (each.operator() == Operator.IN && each.values().size() <= MAX_VALUES) {
-                return each.values().stream()
-                        .map(value -> new Trait(kind, each.key(), value))
-                        .toList();
+            if (each.operator() == Operator.IN
+                    && !each.values().isEmpty()
+                    && each.values().size() <= MAX_VALUES) {
+                all.add(Lists.transform(each.values(), value -> new Trait(kind, each.key(), value)));
             }
         }
-        return List.of();
+        return all;
     }
 
     /** Like {@link #candidates(ActivePod)}, for entries that select pods only by their own labels. */

@@ -12,7 +12,6 @@ import io.fastdp.policy.model.ClusterRule;
 import io.fastdp.policy.model.ClusterRule.Action;
 import io.fastdp.policy.model.DomainName;
 import io.fastdp.policy.model.IpBlock;
-import io.fastdp.policy.model.LabelSelector;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.NodeSelector;
@@ -54,8 +53,11 @@ public final class PolicyEvaluator {
     /** The patterns that match the name of a recorded connection's destination. */
     private final List<DomainName> recordedNames;
 
-    /** The positions of each namespace's policies by the labels of their subjects. It is filled on demand. */
-    private final Map<String, LabelIndex<Integer>> subjects = new HashMap<>();
+    /** Whether the evaluator will judge so many connections that an index of the policies pays off. */
+    private boolean isIndexed;
+
+    /** By namespace. It is filled on demand. */
+    private final Map<String, SubjectIndex> subjects = new HashMap<>();
 
     /**
      * The inputs besides the cluster's pods, namespaces and policies.
@@ -168,28 +170,15 @@ public final class PolicyEvaluator {
                 domainName.map(DomainName::matching).orElse(List.of()));
     }
 
-    /** The policies of a namespace that may select any of these pods, in their usual order. */
     private List<NetworkPolicy> candidates(String namespace, Collection<Pod> pods) {
-        List<NetworkPolicy> all = policies(namespace);
-        LabelIndex<Integer> index = subjects.computeIfAbsent(namespace, any -> {
-            LabelIndex<Integer> built = new LabelIndex<>();
-            for (int i = 0; i < all.size(); i++) {
-                built.add(
-                        new PodSetDefinition.Selected(List.of(new PodSelector(
-                                LabelSelector.EVERYTHING, all.get(i).subjects()))),
-                        i);
-            }
-            return built;
-        });
-        return pods.stream()
-                .flatMap(pod -> index.candidates(pod.labels()).stream())
-                .distinct()
-                .sorted()
-                .map(all::get)
-                .toList();
+        return subjects.computeIfAbsent(namespace, any -> new SubjectIndex(policies(namespace)))
+                .candidates(pods);
     }
 
-    /** An evaluator that assumes these additional policies; one with an existing name replaces that policy. */
+    /**
+     * An evaluator that assumes these additional policies; one with an existing name replaces that policy. It is made
+     * for judging many connections, and may be kept for later tasks of the state's thread. It may then miss later changes of policies.
+     */
     public PolicyEvaluator with(Collection<? extends Policy> more) {
         Map<String, Map<NamespacedName, NetworkPolicy>> all = new HashMap<>();
         Map<NamespacedName, ClusterPolicy> ofCluster = new HashMap<>();
@@ -203,12 +192,14 @@ public final class PolicyEvaluator {
         }
         Map<String, List<NetworkPolicy>> lists = new HashMap<>(assumed);
         all.forEach((namespace, policies) -> lists.put(namespace, List.copyOf(policies.values())));
-        return new PolicyEvaluator(
+        PolicyEvaluator assuming = new PolicyEvaluator(
                 cluster,
                 scope,
                 lists,
                 ofCluster.values().stream().sorted(ClusterPolicy.ORDER).toList(),
                 recordedNames);
+        assuming.isIndexed = true;
+        return assuming;
     }
 
     private Map<NamespacedName, NetworkPolicy> byName(String namespace) {
@@ -244,10 +235,12 @@ public final class PolicyEvaluator {
 
     /** The policies that isolate a pod in one direction. */
     public List<NetworkPolicy> isolating(Pod pod, PolicyType type) {
-        return policies(pod.name().namespace()).stream()
-                .filter(policy ->
-                        policy.rules(type).isPresent() && policy.subjects().matches(pod.labels()))
-                .toList();
+        String namespace = pod.name().namespace();
+        return (isIndexed ? candidates(namespace, List.of(pod)) : policies(namespace))
+                .stream()
+                        .filter(policy -> policy.rules(type).isPresent()
+                                && policy.subjects().matches(pod.labels()))
+                        .toList();
     }
 
     /** The cluster policies that have rules for a pod in one direction, in the order of evaluation. */

@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -24,9 +25,12 @@ class PolicyCommandTest {
     @AutoClose
     private final ScriptedAgent agent = new ScriptedAgent();
 
+    private Map<String, String> environment = Map.of();
+
     private int run(String input, String... arguments) {
         return new PolicyCommand(
                         () -> new AgentClient(agent.address()),
+                        environment,
                         new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
                         agent.console(),
                         new RecordedConnections())
@@ -61,6 +65,7 @@ class PolicyCommandTest {
                                 () -> {
                                     throw new IOException("no agent");
                                 },
+                                Map.of(),
                                 new ByteArrayInputStream(new byte[0]),
                                 agent.console(),
                                 new RecordedConnections())
@@ -115,5 +120,15 @@ class PolicyCommandTest {
 
         assertThat(run(large, "check", "-")).isEqualTo(2);
         assertThat(agent.err()).contains("too large");
+    }
+
+    @Test
+    void addressesOfTheApiServerComeFromTheOptionOrElseFromTheEnvironment() {
+        environment = Map.of("FASTDP_API_SERVERS", "192.0.2.1,variable");
+
+        run("", "check", "-");
+        run("", "suggest", "shop", "--api-servers", "option");
+
+        assertThat(agent.err()).containsSubsequence("has \"variable\"", "has \"option\"");
     }
 }

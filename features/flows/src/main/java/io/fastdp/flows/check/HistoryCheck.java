@@ -5,14 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.text.Plural;
 import io.fastdp.flows.history.FlowEnd;
+import io.fastdp.flows.history.FlowHistory;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.NodeHistory;
 import io.fastdp.flows.history.RecordedFlow;
+import io.fastdp.flows.history.Tally;
 import io.fastdp.flows.report.Cluster;
 import io.fastdp.flows.report.ClusterHistory;
 import io.fastdp.flows.report.Coverage;
@@ -43,17 +46,20 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
         implements JsonRecord {
     private static final int SHOWN = 40;
 
-    /** The limit of a request's rows before compression. Even if they do not compress, the policies still fit beside them. */
-    private static final int BATCH_BYTES = 400 << 10;
+    /** The limit of a request's rows after compression, which leaves room for the policies beside them. */
+    private static final int MAX_ENCODED_BYTES = 400 << 10;
 
-    /** The encoded size of a row. The fixed parts of an end's JSON compress to less than that. */
-    private static final int ROW_BYTES = 25;
+    /** The limit before compression. It has a margin, because the sizes of the ends are estimates. */
+    private static final int MAX_ESTIMATED_BYTES = RowJudge.MAX_INFLATED_BYTES / 4 * 3;
+
+    /** The fixed parts of an end's JSON. */
+    private static final int END_BYTES = 150;
 
     public record Blocked(FlowListing.Line flow, PolicyType direction, String reason) implements JsonRecord {}
 
-    /** Sends rows to the agent, which evaluates them with {@link RowJudge}. */
+    /** Sends an encoded {@link NodeHistory} to the agent, which evaluates it with {@link RowJudge}. */
     public interface Agent {
-        RowJudge.Cuts judge(NodeHistory rows) throws IOException;
+        RowJudge.Cuts judge(byte[] rows) throws IOException;
     }
 
     /** Judges the allowed flows of the workloads in these namespaces, or in all if the list is empty. Blocks. */
@@ -88,8 +94,7 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
         ListMultimap<Map.Entry<PolicyType, String>, FlowRow> byReason = ArrayListMultimap.create();
         long undecided = 0;
         for (List<FlowRow> batch : batches(rows)) {
-            for (RowJudge.Cut cut :
-                    agent.judge(new NodeHistory(header, List.of(), batch)).cuts()) {
+            for (RowJudge.Cut cut : judge(header, batch, agent)) {
                 FlowRow row = batch.get(cut.row());
                 if (row.flow().hasEnd(end -> end.kind() == FlowEnd.Kind.UNKNOWN)) {
                     undecided += row.tally().count();
@@ -114,21 +119,38 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
     /** Splits the rows into few requests, because the agent parses all policies for each. */
     private static List<List<FlowRow>> batches(List<FlowRow> rows) {
         List<List<FlowRow>> batches = new ArrayList<>();
+        List<FlowRow> batch = List.of();
         Set<FlowEnd> ends = new HashSet<>();
-        int size = BATCH_BYTES;
+        int size = MAX_ESTIMATED_BYTES;
         for (FlowRow row : rows) {
-            if (size >= BATCH_BYTES) {
-                batches.add(new ArrayList<>());
+            if (size >= MAX_ESTIMATED_BYTES || batch.size() == FlowHistory.MAX_ROWS) {
+                batch = new ArrayList<>();
+                batches.add(batch);
                 ends.clear();
                 size = 0;
             }
-            batches.get(batches.size() - 1).add(row);
-            size += ROW_BYTES;
+            batch.add(row);
+            size += NodeHistory.ROW_BYTES;
             for (FlowEnd end : List.of(row.flow().source(), row.flow().destination())) {
-                size += ends.add(end) ? ROW_BYTES + end.size() : 0;
+                size += ends.add(end) ? END_BYTES + end.size() : 0;
             }
         }
         return batches;
+    }
+
+    /** Halves a batch that does not compress well. The agent needs no counts and times, which would compress worst. */
+    private static List<RowJudge.Cut> judge(NodeHistory.Header header, List<FlowRow> batch, Agent agent)
+            throws IOException {
+        List<FlowRow> bare = Lists.transform(batch, row -> new FlowRow(row.flow(), false, row.seenBy(), Tally.NONE));
+        byte[] encoded = new NodeHistory(header, List.of(), bare).encode();
+        if (encoded.length <= MAX_ENCODED_BYTES || batch.size() == 1) {
+            return agent.judge(encoded).cuts();
+        }
+        int half = batch.size() / 2;
+        List<RowJudge.Cut> cuts = new ArrayList<>(judge(header, batch.subList(0, half), agent));
+        judge(header, batch.subList(half, batch.size()), agent)
+                .forEach(cut -> cuts.add(new RowJudge.Cut(half + cut.row(), cut.direction(), cut.reason())));
+        return cuts;
     }
 
     /** The verdict is unknown if nothing would be blocked, but a node has not answered. */

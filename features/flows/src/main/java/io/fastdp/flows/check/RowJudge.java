@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  */
 public final class RowJudge {
     /** The limit of a decompressed request, which any local user may send. */
-    public static final int MAX_INFLATED_BYTES = 4 << 20;
+    public static final int MAX_INFLATED_BYTES = 8 << 20;
 
     /**
      * The number of rows that the policies' thread evaluates at a time. It is small, because new pods wait for that
@@ -41,11 +41,16 @@ public final class RowJudge {
 
     public static CompletionStage<Cuts> judge(
             PolicyQueries queries, List<? extends Policy> changed, NodeHistory recorded) {
+        return queries.ask(now -> List.of(now.with(List.of()), now.with(changed)))
+                .thenCompose(both -> judge(queries, recorded, both.get(0), both.get(1)));
+    }
+
+    private static CompletionStage<Cuts> judge(
+            PolicyQueries queries, NodeHistory recorded, PolicyEvaluator now, PolicyEvaluator then) {
         CompletionStage<List<Cut>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (List<Integer> slice : Lists.partition(
                 IntStream.range(0, recorded.rows().size()).boxed().toList(), SLICE)) {
-            all = all.thenCompose(cuts -> queries.ask(now -> {
-                PolicyEvaluator then = now.with(changed);
+            all = all.thenCompose(cuts -> queries.ask(latest -> {
                 slice.forEach(index -> judge(recorded, index, now, then).ifPresent(cuts::add));
                 return cuts;
             }));

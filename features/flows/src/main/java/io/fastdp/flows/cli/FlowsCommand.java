@@ -2,6 +2,7 @@ package io.fastdp.flows.cli;
 
 import com.google.common.base.Ascii;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.feature.FeatureCommands;
 import io.fastdp.feature.cli.Arguments;
@@ -103,13 +104,14 @@ public final class FlowsCommand implements FeatureCommands {
             return Console.OK;
         }
         FlowListing listing = FlowListing.of(ClusterHistory.merge(nodes, since), wanted);
-        console.out()
-                .print(
-                        switch (format) {
-                            case "json" -> JsonWriter.compact(listing) + "\n";
-                            case "dot" -> FlowGraph.of(listing);
-                            default -> listing.text();
-                        });
+        switch (format) {
+            case "json" -> {
+                Json.write(listing, console.out());
+                console.out().println();
+            }
+            case "dot" -> console.out().print(FlowGraph.of(listing));
+            default -> console.out().print(listing.text());
+        }
         return Console.OK;
     }
 

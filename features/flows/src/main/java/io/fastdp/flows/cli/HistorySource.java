@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -48,8 +49,10 @@ public record HistorySource(AgentClient agent, Arguments options, InputStream st
             from standard input, up to an empty line.""");
 
     public static final CommandOption API_SERVERS = new CommandOption.Declared("--api-servers ADDRESSES", """
-            The addresses of the API server's instances, separated by commas. The kubectl plugin sets this.""");
+            The addresses of the API server's instances, separated by commas. Default: the variable
+            `FASTDP_API_SERVERS`, which the kubectl plugin sets.""");
 
+    private static final Splitter ENTRIES = Splitter.on(CharMatcher.anyOf(", ")).omitEmptyStrings();
     private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(20);
 
     /** Returns the rows that involve any of the namespaces, or all rows. An export may have more. */
@@ -108,12 +111,13 @@ public record HistorySource(AgentClient agent, Arguments options, InputStream st
 
     /** The entries of an option that takes a list. */
     public List<String> list(CommandOption option) {
-        return Splitter.on(CharMatcher.anyOf(", ")).omitEmptyStrings().splitToList(options.value(option));
+        return ENTRIES.splitToList(options.value(option));
     }
 
-    public Set<InetAddress> apiServers() throws UsageException {
+    public Set<InetAddress> apiServers(Map<String, String> environment) throws UsageException {
         Set<InetAddress> all = new HashSet<>();
-        for (String each : list(API_SERVERS)) {
+        String given = options.option(API_SERVERS).orElse(environment.getOrDefault("FASTDP_API_SERVERS", ""));
+        for (String each : ENTRIES.split(given)) {
             if (!InetAddresses.isInetAddress(each)) {
                 throw new UsageException("fastdp: " + API_SERVERS + " has \"" + each + "\": give IP addresses");
             }

@@ -51,7 +51,7 @@ public final class RecordedConnections implements ConnectionHistory {
     public Selection select(Call call) throws UsageException, IOException {
         HistorySource source = source(call);
         Instant since = source.since();
-        Set<InetAddress> apiServers = source.apiServers();
+        Set<InetAddress> apiServers = source.apiServers(call.environment());
         boolean isExported = call.options().option(HistorySource.FILE).isPresent();
         List<NodeExport> exported = isExported ? source.read(List.of()) : List.of();
         return (namespaces, policies) -> {
@@ -95,8 +95,8 @@ public final class RecordedConnections implements ConnectionHistory {
         }
     }
 
-    private static RowJudge.Cuts cuts(Agent agent, NodeHistory rows) throws IOException {
-        String answer = agent.judge(Base64.getUrlEncoder().encodeToString(rows.encode()));
+    private static RowJudge.Cuts cuts(Agent agent, byte[] rows) throws IOException {
+        String answer = agent.judge(Base64.getUrlEncoder().encodeToString(rows));
         JsonField json = JsonField.parse(answer.getBytes(StandardCharsets.UTF_8));
         if (!json.has("cuts")) {
             throw new IOException("the agent has not judged the flow history");
@@ -108,7 +108,7 @@ public final class RecordedConnections implements ConnectionHistory {
     public String suggest(Call call, String namespace) throws UsageException, IOException {
         HistorySource source = source(call);
         Instant since = source.since();
-        Set<InetAddress> apiServers = source.apiServers();
+        Set<InetAddress> apiServers = source.apiServers(call.environment());
         ClusterHistory history = ClusterHistory.merge(source.read(List.of(namespace)), since);
         PolicySuggestion.Result result = PolicySuggestion.of(
                 history,

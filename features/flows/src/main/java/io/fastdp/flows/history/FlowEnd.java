@@ -1,6 +1,6 @@
 package io.fastdp.flows.history;
 
-import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ForwardingMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
@@ -85,13 +85,39 @@ public record FlowEnd(
         }
     }
 
+    /** Keeps its hash code, which every lookup of a row needs. */
+    private static final class Labels extends ForwardingMap<String, String> {
+        private final Map<String, String> all;
+        private final int hash;
+
+        Labels(Map<String, String> all) {
+            this.all = all;
+            this.hash = all.hashCode();
+        }
+
+        @Override
+        protected Map<String, String> delegate() {
+            return all;
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return all.equals(other);
+        }
+    }
+
     public FlowEnd {
         host = host.map(FlowEnd::clean);
         namespace = clean(namespace);
         name = clean(name);
         Map<String, String> sorted = new TreeMap<>();
         labels.forEach((key, value) -> sorted.put(clean(key), clean(value)));
-        labels = ImmutableSortedMap.copyOf(sorted);
+        labels = new Labels(ImmutableSortedMap.copyOf(sorted));
         ports = List.copyOf(ports);
     }
 
@@ -196,7 +222,7 @@ public record FlowEnd(
         return (namespace.hashCode() * 31 + name.hashCode()) * 31
                 + address.hashCode()
                 + host.hashCode()
-                + ImmutableList.copyOf(labels.values()).hashCode();
+                + labels.hashCode();
     }
 
     @Override

@@ -21,16 +21,20 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.RandomAccess;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.ToIntFunction;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -47,6 +51,9 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> r
     private static final ImmutableList<FlowRow.SeenBy> SEEN_BY = ImmutableList.copyOf(FlowRow.SeenBy.values());
     private static final String RUNNING = "running";
     private static final String REFUSAL = "refusal";
+    /** The encoded size of a row. */
+    public static final int ROW_BYTES = 25;
+
     private static final int MAX_ENDS = 65_535;
     private static final int MAX_INFLATED_BYTES = 48 << 20;
 
@@ -91,12 +98,10 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> r
 
     public byte[] encode(Trailer trailer) {
         Map<Entry, Integer> ends = new LinkedHashMap<>();
-        Stream.concat(
-                        workloads.stream().map(Entry::of),
-                        rows.stream()
-                                .flatMap(row -> Stream.of(
-                                        Entry.sourceOf(row), Entry.of(row.flow().destination()))))
-                .forEach(end -> ends.putIfAbsent(end, ends.size()));
+        ToIntFunction<Entry> index = entry -> ends.computeIfAbsent(entry, any -> ends.size());
+        workloads.forEach(each -> ends.putIfAbsent(Entry.of(each), ends.size()));
+        ByteBuffer table = ByteBuffer.allocate(rows.size() * ROW_BYTES);
+        rows.forEach(row -> write(row, index, table));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try (var out = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes, deflater)))) {
@@ -108,9 +113,7 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> r
                         each.toJson(running.contains(each.end())).value()));
             }
             out.writeInt(rows.size());
-            for (FlowRow row : rows) {
-                write(row, ends, out);
-            }
+            out.write(table.array());
             trailer.write(out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -120,16 +123,16 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> r
         return bytes.toByteArray();
     }
 
-    private static void write(FlowRow row, Map<Entry, Integer> ends, DataOutput out) throws IOException {
-        out.writeShort(Objects.requireNonNull(ends.get(Entry.sourceOf(row))));
-        out.writeShort(Objects.requireNonNull(ends.get(Entry.of(row.flow().destination()))));
-        out.writeByte(row.flow().port().protocol());
-        out.writeShort(row.flow().port().port());
-        out.writeBoolean(row.isBlocked());
-        out.writeByte(SEEN_BY.indexOf(row.seenBy()));
-        out.writeLong(row.tally().count());
-        out.writeInt((int) row.tally().first());
-        out.writeInt((int) row.tally().last());
+    private static void write(FlowRow row, ToIntFunction<Entry> index, ByteBuffer out) {
+        out.putShort((short) index.applyAsInt(Entry.sourceOf(row)))
+                .putShort((short) index.applyAsInt(Entry.of(row.flow().destination())))
+                .put((byte) row.flow().port().protocol())
+                .putShort((short) row.flow().port().port())
+                .put((byte) (row.isBlocked() ? 1 : 0))
+                .put((byte) SEEN_BY.indexOf(row.seenBy()))
+                .putLong(row.tally().count())
+                .putInt((int) row.tally().first())
+                .putInt((int) row.tally().last());
     }
 
     /** Returns a stream of the decompressed bytes. {@link #read} consumes the history, and leaves the trailer in it. */
@@ -139,7 +142,7 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> r
     }
 
     public static NodeHistory decode(byte[] encoded) throws IOException {
-        return decode(encoded, MAX_INFLATED_BYTES);
+        return new Decoder().decode(encoded);
     }
 
     public static NodeHistory decode(byte[] encoded, int maxInflatedBytes) throws IOException {
@@ -149,48 +152,109 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> r
     }
 
     public static NodeHistory read(DataInput in) throws IOException {
-        try {
-            int version = in.readUnsignedByte();
-            if (version != VERSION) {
-                throw new IOException("its format " + version + " is that of a later release");
+        return new Decoder().read(in);
+    }
+
+    /** Decodes the histories of many nodes. Those share most of their ends, so it parses each end once. Not thread-safe. */
+    public static final class Decoder {
+        private final Map<String, Parsed> known = new HashMap<>();
+
+        private record Parsed(Entry entry, boolean isRunning) {}
+
+        /** The rows of the result stay encoded, and each access decodes one. */
+        public NodeHistory decode(byte[] encoded) throws IOException {
+            try (DataInputStream in = open(encoded)) {
+                return read(in);
             }
-            Header header = readJson(in, Header.class);
-            List<Entry> ends = new ArrayList<>();
-            Set<FlowEnd> running = new HashSet<>();
-            for (int left = Objects.checkIndex(in.readInt(), MAX_ENDS + 1); left > 0; left--) {
-                JsonField json = JsonField.parse(in.readUTF().getBytes(UTF_8));
+        }
+
+        private NodeHistory read(DataInput in) throws IOException {
+            try {
+                int version = in.readUnsignedByte();
+                if (version != VERSION) {
+                    throw new IOException("its format " + version + " is that of a later release");
+                }
+                Header header = readJson(in, Header.class);
+                List<Entry> ends = new ArrayList<>();
+                Set<FlowEnd> running = new HashSet<>();
+                for (int left = Objects.checkIndex(in.readInt(), MAX_ENDS + 1); left > 0; left--) {
+                    Parsed parsed = readEnd(in);
+                    ends.add(parsed.entry());
+                    if (parsed.isRunning()) {
+                        running.add(parsed.entry().end());
+                    }
+                }
+                byte[] table = new byte[Objects.checkIndex(in.readInt(), FlowHistory.MAX_ROWS + 1) * ROW_BYTES];
+                in.readFully(table);
+                return new NodeHistory(
+                        header,
+                        ends.stream()
+                                .map(Entry::end)
+                                .filter(FlowEnd::isWorkload)
+                                .toList(),
+                        running,
+                        new EncodedRows(ByteBuffer.wrap(table), ends));
+            } catch (EOFException | IndexOutOfBoundsException e) {
+                throw new IOException("it is truncated or too large, or a number in it is out of range", e);
+            } catch (JsonFieldException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+
+        private Parsed readEnd(DataInput in) throws IOException {
+            String text = in.readUTF();
+            Parsed parsed = known.get(text);
+            if (parsed == null) {
+                JsonField json = JsonField.parse(text.getBytes(UTF_8));
                 FlowEnd end = json.as(FlowEnd.class).shared();
-                ends.add(new Entry(end, json.get(REFUSAL).optional(it -> it.as(Refusal.class))));
-                if (json.has(RUNNING)) {
-                    running.add(end);
+                parsed = new Parsed(
+                        new Entry(end, json.get(REFUSAL).optional(it -> it.as(Refusal.class))), json.has(RUNNING));
+                if (known.size() < MAX_ENDS) {
+                    known.put(text, parsed);
                 }
             }
-            List<FlowRow> rows = new ArrayList<>();
-            for (int left = Objects.checkIndex(in.readInt(), FlowHistory.MAX_ROWS + 1); left > 0; left--) {
-                Entry source = ends.get(in.readUnsignedShort());
-                RecordedFlow flow = new RecordedFlow(
-                        source.end(),
-                        ends.get(in.readUnsignedShort()).end(),
-                        new Port(in.readUnsignedByte(), in.readUnsignedShort()));
-                rows.add(new FlowRow(
-                        flow,
-                        in.readBoolean(),
-                        SEEN_BY.get(in.readUnsignedByte()),
-                        new Tally(
-                                Math.max(0, in.readLong()),
-                                Integer.toUnsignedLong(in.readInt()),
-                                Integer.toUnsignedLong(in.readInt())),
-                        source.refusal()));
+            return parsed;
+        }
+    }
+
+    /** A view of the format's table of rows, which takes a fifth of the memory of their objects. Immutable. */
+    private static final class EncodedRows extends AbstractList<FlowRow> implements RandomAccess {
+        private static final int SEEN_BY_OFFSET = 8;
+
+        private final ByteBuffer table;
+        private final List<Entry> ends;
+
+        /** @throws IndexOutOfBoundsException if a row is invalid */
+        EncodedRows(ByteBuffer table, List<Entry> ends) {
+            this.table = table;
+            this.ends = ends;
+            for (int at = 0; at < table.limit(); at += ROW_BYTES) {
+                Objects.checkIndex(Math.max(table.getChar(at), table.getChar(at + 2)), ends.size());
+                Objects.checkIndex(table.get(at + SEEN_BY_OFFSET), SEEN_BY.size());
             }
-            return new NodeHistory(
-                    header,
-                    ends.stream().map(Entry::end).filter(FlowEnd::isWorkload).toList(),
-                    running,
-                    rows);
-        } catch (EOFException | IndexOutOfBoundsException e) {
-            throw new IOException("it is truncated or too large, or a number in it is out of range", e);
-        } catch (JsonFieldException e) {
-            throw new IOException(e.getMessage(), e);
+        }
+
+        @Override
+        public FlowRow get(int index) {
+            ByteBuffer in = table.slice(index * ROW_BYTES, ROW_BYTES);
+            Entry source = ends.get(in.getChar());
+            return new FlowRow(
+                    new RecordedFlow(
+                            source.end(),
+                            ends.get(in.getChar()).end(),
+                            new Port(Byte.toUnsignedInt(in.get()), in.getChar())),
+                    in.get() != 0,
+                    SEEN_BY.get(in.get()),
+                    new Tally(
+                            Math.max(0, in.getLong()),
+                            Integer.toUnsignedLong(in.getInt()),
+                            Integer.toUnsignedLong(in.getInt())),
+                    source.refusal());
+        }
+
+        @Override
+        public int size() {
+            return table.limit() / ROW_BYTES;
         }
     }
 

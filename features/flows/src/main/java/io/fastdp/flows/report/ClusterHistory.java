@@ -36,7 +36,10 @@ import java.util.stream.Stream;
  */
 public record ClusterHistory(
         Coverage coverage, List<IpPrefix> networks, Set<FlowEnd> workloads, Set<FlowEnd> running, List<FlowRow> rows) {
-    /** Merges the rows that had a connection since a time. Throws if no node has answered. */
+    /** The most distinct flows that a command's heap holds. */
+    public static final int MAX_FLOWS = 500_000;
+
+    /** Merges the rows that had a connection since a time. Throws if no node has answered, or if there are too many flows. */
     public static ClusterHistory merge(List<NodeExport> nodes, Instant since) throws IOException {
         Map<RecordedFlow, Views> flows = new HashMap<>();
         Set<FlowEnd> workloads = new HashSet<>();
@@ -44,9 +47,10 @@ public record ClusterHistory(
         List<NodeHistory.Header> headers = new ArrayList<>();
         List<Coverage.Missing> missing = new ArrayList<>();
         List<Coverage.NotCounted> gaps = new ArrayList<>();
+        var decoder = new NodeHistory.Decoder();
         for (NodeExport each : nodes) {
             try {
-                NodeHistory history = each.history();
+                NodeHistory history = each.history(decoder);
                 headers.add(history.header());
                 workloads.addAll(history.workloads());
                 running.addAll(history.running());
@@ -60,6 +64,11 @@ public record ClusterHistory(
             } catch (IOException e) {
                 missing.add(new Coverage.Missing(
                         each.node(), LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
+            }
+            if (flows.size() > MAX_FLOWS) {
+                throw new IOException(
+                        "the history has more than " + MAX_FLOWS
+                                + " distinct flows: ask for one namespace with 'fastdp flows -n', or for one node with --local");
             }
         }
         if (headers.isEmpty()) {
@@ -119,25 +128,39 @@ public record ClusterHistory(
 
     /** What the senders' and the receivers' nodes have counted of one flow. */
     private static final class Views {
-        private Tally sent = Tally.NONE;
-        private Tally received = Tally.NONE;
-        private Tally blocked = Tally.NONE;
-        private Tally local = Tally.NONE;
+        private static final long NEVER = Tally.NONE.first();
+
+        // The index of a tally in the array.
+        private static final int SENT = 0;
+        private static final int RECEIVED = 3;
+        private static final int LOCAL = 6;
+        private static final int BLOCKED = 9;
+
+        /** The count, the first time and the last time of each tally. Objects would fill the old generation with garbage. */
+        private final long[] tallies = {0, NEVER, 0, 0, NEVER, 0, 0, NEVER, 0, 0, NEVER, 0};
+
         private boolean isRefusedByReceiver;
         private Optional<Refusal> refusal = Optional.empty();
 
         private void add(FlowRow row) {
+            int index = switch (row.seenBy()) {
+                case SENDER -> SENT;
+                case RECEIVER -> RECEIVED;
+                case BOTH -> LOCAL;
+            };
             if (row.isBlocked()) {
-                refusal = row.tally().last() >= blocked.last() ? row.refusal() : refusal;
-                blocked = blocked.plus(row.tally());
+                index = BLOCKED;
+                refusal = row.tally().last() >= tally(BLOCKED).last() ? row.refusal() : refusal;
                 isRefusedByReceiver |= row.seenBy() == SeenBy.RECEIVER;
-                return;
             }
-            switch (row.seenBy()) {
-                case SENDER -> sent = sent.plus(row.tally());
-                case RECEIVER -> received = received.plus(row.tally());
-                case BOTH -> local = local.plus(row.tally());
-            }
+            Tally sum = tally(index).plus(row.tally());
+            tallies[index] = sum.count();
+            tallies[index + 1] = sum.first();
+            tallies[index + 2] = sum.last();
+        }
+
+        private Tally tally(int index) {
+            return new Tally(tallies[index], tallies[index + 1], tallies[index + 2]);
         }
 
         /**
@@ -145,6 +168,9 @@ public record ClusterHistory(
          * it. So if that has happened, only the receiver's count of allowed connections is used.
          */
         private Stream<FlowRow> rows(RecordedFlow flow) {
+            Tally sent = tally(SENT);
+            Tally received = tally(RECEIVED);
+            Tally local = tally(LOCAL);
             Tally both = sent.plus(received);
             Tally remote = isRefusedByReceiver
                     ? received
@@ -152,7 +178,7 @@ public record ClusterHistory(
             SeenBy seenBy = local.count() + received.count() > 0 ? SeenBy.BOTH : SeenBy.SENDER;
             return Stream.of(
                             new FlowRow(flow, false, seenBy, local.plus(remote)),
-                            new FlowRow(flow, true, SeenBy.BOTH, blocked, refusal))
+                            new FlowRow(flow, true, SeenBy.BOTH, tally(BLOCKED), refusal))
                     .filter(row -> row.tally().count() > 0);
         }
     }

@@ -3,6 +3,7 @@ package io.fastdp.flows.report;
 import com.google.common.base.Strings;
 import io.fastdp.flows.history.FlowEnd;
 import io.fastdp.flows.history.FlowRow;
+import io.fastdp.flows.history.NodeHistory;
 import io.fastdp.flows.history.RecordedFlow;
 import io.fastdp.flows.history.Tally;
 import io.fastdp.flows.workload.EndNames;
@@ -48,10 +49,11 @@ public final class FlowChanges {
      */
     public List<FlowListing.Line> next(List<NodeExport> nodes, Instant since) {
         Map<Key, FlowRow> present = new HashMap<>();
+        var decoder = new NodeHistory.Decoder();
         Set<String> failed = new HashSet<>();
         for (NodeExport node : nodes) {
             try {
-                for (FlowRow row : node.history().rows()) {
+                for (FlowRow row : node.history(decoder).rows()) {
                     present.merge(
                             new Key(node.node(), row.flow(), row.isBlocked(), row.seenBy()),
                             row,

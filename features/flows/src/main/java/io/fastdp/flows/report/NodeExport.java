@@ -142,32 +142,47 @@ public record NodeExport(String node, boolean hasPassword, Optional<String> data
     /** Splits a stream at LF, CR or CRLF. Unlike a {@code BufferedReader}, it leaves the rest of the stream unread. */
     private static final class Lines {
         private final InputStream in;
-        private int last;
+        private final byte[] block;
+        private boolean followsCarriageReturn;
         private boolean hasMore = true;
 
         Lines(InputStream in) {
             this.in = in;
+            this.block = new byte[in.markSupported() ? 4096 : 1];
         }
 
         String next() throws IOException {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
-            boolean followsCarriageReturn = last == '\r';
-            last = in.read();
-            if (followsCarriageReturn && last == '\n') {
-                last = in.read();
+            while (line.size() < 2 * MAX_BYTES) {
+                in.mark(block.length);
+                int length = in.read(block);
+                if (length < 0) {
+                    hasMore = false;
+                    break;
+                }
+                int start = followsCarriageReturn && block[0] == '\n' ? 1 : 0;
+                int end = start;
+                while (end < length && block[end] != '\n' && block[end] != '\r') {
+                    end++;
+                }
+                line.write(block, start, end - start);
+                followsCarriageReturn = end < length && block[end] == '\r';
+                if (end + 1 < length) {
+                    in.reset();
+                    in.skipNBytes(end + 1);
+                }
+                if (end < length) {
+                    break;
+                }
             }
-            for (; last >= 0 && last != '\n' && last != '\r' && line.size() < 2 * MAX_BYTES; last = in.read()) {
-                line.write(last);
-            }
-            hasMore = last >= 0;
             return line.toString(UTF_8);
         }
     }
 
-    public NodeHistory history() throws IOException {
+    public NodeHistory history(NodeHistory.Decoder decoder) throws IOException {
         String encoded = data.orElseThrow(() -> new IOException(reason));
         try {
-            return NodeHistory.decode(Base64.getDecoder().decode(encoded));
+            return decoder.decode(Base64.getDecoder().decode(encoded));
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException("its history cannot be read: " + e.getMessage(), e);
         }

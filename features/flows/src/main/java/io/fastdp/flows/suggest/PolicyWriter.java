@@ -5,7 +5,6 @@ import com.google.common.base.CaseFormat;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.fastdp.base.json.JsonWriter;
@@ -29,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +61,7 @@ final class PolicyWriter {
     private final List<IpPrefix> networks;
     private final Set<String> names = new HashSet<>();
     private final Map<Peer, List<IpPrefix>> blocks = new HashMap<>();
+    private final Map<Peer, List<String>> entries = new HashMap<>();
     private final StringBuilder text = new StringBuilder();
 
     private record Rule(PolicyType type, List<Grant> grants) {}
@@ -122,9 +123,10 @@ final class PolicyWriter {
 
     /** Workloads with the same ports share a rule, and so do single addresses. */
     private List<Rule> rules(PolicyType type, List<Grant> grants) {
-        Map<Grant, List<String>> entries = Maps.toMap(grants, grant -> entries(grant.peer()));
+        IdentityHashMap<Grant, String> texts = new IdentityHashMap<>();
+        grants.forEach(grant -> texts.put(grant, entries(grant.peer()).toString()));
         List<Grant> sorted =
-                ImmutableList.sortedCopyOf(Comparator.comparing(grant -> String.valueOf(entries.get(grant))), grants);
+                ImmutableList.sortedCopyOf(Comparator.comparing(grant -> String.valueOf(texts.get(grant))), grants);
         Function<Grant, Object> kind =
                 grant -> grant.peer() instanceof Peer.Pods || grant.peer() instanceof Peer.Address
                         ? grant.peer().getClass()
@@ -252,6 +254,10 @@ final class PolicyWriter {
 
     /** The entries of {@code from} or {@code to} for a peer. */
     private List<String> entries(Peer peer) {
+        return entries.computeIfAbsent(peer, this::write);
+    }
+
+    private List<String> write(Peer peer) {
         if (peer instanceof Peer.Pods it) {
             String within = "namespaceSelector: " + selector(LabelSelector.of(Namespace.NAME_LABEL, it.namespace()))
                     + "\n          ";

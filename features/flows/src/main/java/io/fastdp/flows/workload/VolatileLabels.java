@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** Recognises the labels and names that change with a workload's next release or run. Pure. */
@@ -31,14 +32,30 @@ public final class VolatileLabels {
 
     private static final Pattern WORD_BOUNDARY = Pattern.compile("[._]|(?<=[a-z])(?=[A-Z])");
 
+    /** Thousands of workloads share a few keys, and the patterns are slow. */
+    private static final Map<String, Boolean> JUDGED_KEYS = new ConcurrentHashMap<>();
+
+    private static final int MAX_JUDGED_KEYS = 1000;
+
     private VolatileLabels() {}
 
     /** Judges a label by its key and value alone. */
     public static boolean isVolatile(String key, String value) {
+        return isVolatileKey(key) || IDENTIFIER.matcher(value).matches();
+    }
+
+    private static boolean isVolatileKey(String key) {
+        Boolean known = JUDGED_KEYS.get(key);
+        if (known != null) {
+            return known;
+        }
         String words = words(key);
-        return RELEASE_KEY.matcher(words).matches()
-                || RUN_KEY.matcher(words).matches()
-                || IDENTIFIER.matcher(value).matches();
+        boolean isVolatile =
+                RELEASE_KEY.matcher(words).matches() || RUN_KEY.matcher(words).matches();
+        if (JUDGED_KEYS.size() < MAX_JUDGED_KEYS) {
+            JUDGED_KEYS.put(key, isVolatile);
+        }
+        return isVolatile;
     }
 
     /** Whether a label's key shows that its pod is one of several runs. */

@@ -7,14 +7,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Strings;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.flows.history.FlowEnd;
+import io.fastdp.flows.history.FlowHistory;
 import io.fastdp.flows.history.FlowRow;
 import io.fastdp.flows.history.FlowRow.SeenBy;
 import io.fastdp.flows.history.Refusal;
 import io.fastdp.flows.history.Rows;
 import io.fastdp.flows.suggest.PolicySuggestion;
 import io.fastdp.policy.model.PolicyType;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,5 +128,41 @@ class ClusterHistoryTest {
                 .contains("\nshop/web  shop/db      5432/tcp  allowed  2      2027-01-01 00:00\n");
         assertThat(ClusterHistory.merge(List.of(node), Rows.NOW.plusSeconds(1)).rows())
                 .isEmpty();
+    }
+
+    /** The lengths put the line breaks on both sides of the boundary between two reads. */
+    @ParameterizedTest
+    @ValueSource(ints = {4093, 4094, 4095, 4096, 4097})
+    void paragraphLeavesTheRestOfItsStreamUnread(int length) throws IOException {
+        String line = Strings.padEnd(JsonWriter.compact(SILENT), length, ' ');
+        InputStream in = new BufferedInputStream(new ByteArrayInputStream((line + "\r\n\nrest").getBytes(UTF_8)));
+
+        assertThat(NodeExport.readParagraph(in)).containsExactly(SILENT);
+        assertThat(in).hasContent("rest");
+    }
+
+    @Test
+    void endThatTwoNodesShareRunsIfItRunsOnEither() throws IOException {
+        ClusterHistory all = merge(export("a", ROW), Rows.export("b", Set.of(app("db")), List.of(ROW)));
+
+        assertThat(all.running()).containsExactly(app("db"));
+    }
+
+    @Test
+    @Tag("slow")
+    void tooManyFlowsAreRefusedWithTheLimit() {
+        NodeExport[] nodes = IntStream.rangeClosed(0, ClusterHistory.MAX_FLOWS / FlowHistory.MAX_ROWS)
+                .mapToObj(node -> {
+                    FlowEnd source = app("app" + node);
+                    return Rows.export(
+                            "node" + node,
+                            Set.of(),
+                            IntStream.range(0, FlowHistory.MAX_ROWS)
+                                    .mapToObj(port -> allowed(source, source, port))
+                                    .toList());
+                })
+                .toArray(NodeExport[]::new);
+
+        assertThatThrownBy(() -> merge(nodes)).hasMessageContaining("more than 500000 distinct flows");
     }
 }

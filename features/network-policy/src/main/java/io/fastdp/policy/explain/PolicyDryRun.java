@@ -1,5 +1,6 @@
 package io.fastdp.policy.explain;
 
+import com.google.common.base.Suppliers;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Plural;
 import io.fastdp.policy.AttemptedConnection;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -76,6 +78,17 @@ record PolicyDryRun(List<Policy> policies, boolean skipsEnded) {
         return policies.stream().anyMatch(ClusterPolicy.class::isInstance);
     }
 
+    /** The evaluators without and with the policies, and the pods' names. One dry run uses them for all connections. */
+    record Comparison(PolicyEvaluator now, PolicyEvaluator then, Supplier<Map<InetAddress, NamespacedName>> names) {}
+
+    Comparison compare(PolicyEvaluator now) {
+        return new Comparison(now.with(List.of()), now.with(policies), Suppliers.memoize(() -> {
+            Map<InetAddress, NamespacedName> names = new HashMap<>();
+            now.pods(Pod::active).forEach(pod -> pod.addresses().forEach(address -> names.put(address, pod.name())));
+            return names;
+        }));
+    }
+
     /**
      * Evaluates some of the connections, within a time limit.
      *
@@ -87,20 +100,15 @@ record PolicyDryRun(List<Policy> policies, boolean skipsEnded) {
             List<Map.Entry<TrackedFlow, Integer>> tracked,
             int from,
             Duration timeLimit,
-            PolicyEvaluator now,
+            Comparison by,
             List<BlockedFlow> cuts) {
-        PolicyEvaluator then = now.with(policies);
-        Map<InetAddress, NamespacedName> names = new HashMap<>();
         long start = System.nanoTime();
         int next = from;
         while (next < tracked.size() && (next == from || System.nanoTime() - start < timeLimit.toNanos())) {
             Map.Entry<TrackedFlow, Integer> each = tracked.get(next++);
-            Optional<Side> blocked = blocked(each.getKey(), now, then);
+            Optional<Side> blocked = blocked(each.getKey(), by.now(), by.then());
             if (blocked.isPresent()) {
-                if (names.isEmpty()) {
-                    now.pods(Pod::active)
-                            .forEach(pod -> pod.addresses().forEach(address -> names.put(address, pod.name())));
-                }
+                Map<InetAddress, NamespacedName> names = by.names().get();
                 AttemptedConnection flow = each.getKey().flow();
                 cuts.add(new BlockedFlow(
                         shown(flow.source(), names),

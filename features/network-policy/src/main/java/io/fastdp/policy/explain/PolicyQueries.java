@@ -88,7 +88,8 @@ public final class PolicyQueries {
         PolicyDryRun change = new PolicyDryRun(List.copyOf(changed), skipsEnded);
         return ask(change::affectedAddresses)
                 .thenCompose(policies::tracked)
-                .thenCompose(tracked -> cuts(change, List.copyOf(tracked.entrySet()), 0, new ArrayList<>())
+                .thenCompose(tracked -> policies.query(change::compare)
+                        .thenCompose(by -> cuts(change, by, List.copyOf(tracked.entrySet()), 0, new ArrayList<>()))
                         .thenApply(cuts -> change.answer(
                                 cuts,
                                 tracked.values().stream()
@@ -98,14 +99,18 @@ public final class PolicyQueries {
     }
 
     private CompletionStage<List<BlockedFlow>> cuts(
-            PolicyDryRun change, List<Map.Entry<TrackedFlow, Integer>> tracked, int from, List<BlockedFlow> found) {
+            PolicyDryRun change,
+            PolicyDryRun.Comparison by,
+            List<Map.Entry<TrackedFlow, Integer>> tracked,
+            int from,
+            List<BlockedFlow> found) {
         if (from >= tracked.size()) {
             return CompletableFuture.completedFuture(found);
         }
-        return policies.query(evaluator -> change.evaluate(tracked, from, SLICE, evaluator, found))
+        return policies.query(evaluator -> change.evaluate(tracked, from, SLICE, by, found))
                 .thenCompose(next -> next == tracked.size()
                         ? CompletableFuture.completedFuture(found)
-                        : after(SLICE).thenCompose(paused -> cuts(change, tracked, next, found)));
+                        : after(SLICE).thenCompose(paused -> cuts(change, by, tracked, next, found)));
     }
 
     /** Runs a short query as soon as the cluster's objects are known. */

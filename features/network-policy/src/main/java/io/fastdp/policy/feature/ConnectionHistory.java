@@ -12,13 +12,19 @@ import io.fastdp.policy.model.Policy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The recorded connections that {@code fastdp policy check} judges, and from which {@code suggest} derives policies. */
 public interface ConnectionHistory {
     /** One run of a command. */
-    record Call(AgentClient agent, Arguments options, InputStream standardInput, Console console) {}
+    record Call(
+            AgentClient agent,
+            Arguments options,
+            Map<String, String> environment,
+            InputStream standardInput,
+            Console console) {}
 
     /** The history that the options of one command have selected. */
     interface Selection {

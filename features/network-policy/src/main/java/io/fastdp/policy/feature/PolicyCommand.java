@@ -44,13 +44,20 @@ public final class PolicyCommand {
     }
 
     private final Agent agent;
+    private final Map<String, String> environment;
     private final InputStream standardInput;
     private final Console console;
     private final ConnectionHistory history;
     private final CommandSyntax syntax;
 
-    public PolicyCommand(Agent agent, InputStream standardInput, Console console, ConnectionHistory history) {
+    public PolicyCommand(
+            Agent agent,
+            Map<String, String> environment,
+            InputStream standardInput,
+            Console console,
+            ConnectionHistory history) {
         this.agent = agent;
+        this.environment = environment;
         this.standardInput = standardInput;
         this.console = console;
         this.history = history;
@@ -158,7 +165,7 @@ public final class PolicyCommand {
     }
 
     private ConnectionHistory.Call call(Arguments options) throws IOException {
-        return new ConnectionHistory.Call(agent.client(), options, standardInput, console);
+        return new ConnectionHistory.Call(agent.client(), options, environment, standardInput, console);
     }
 
     private HttpReply postCheck(String name, Map<String, List<String>> form) throws IOException {

@@ -153,9 +153,13 @@ public final class PolicyFeature implements Feature<PolicyOptions, PolicyStatus>
             @Override
             public OptionalInt run(String command, List<String> arguments, Context context) {
                 return command.equals(PolicySyntax.NAME)
-                        ? OptionalInt.of(
-                                new PolicyCommand(context::agent, context.standardInput(), context.console(), history)
-                                        .run(arguments))
+                        ? OptionalInt.of(new PolicyCommand(
+                                        context::agent,
+                                        context.environment(),
+                                        context.standardInput(),
+                                        context.console(),
+                                        history)
+                                .run(arguments))
                         : OptionalInt.empty();
             }
         };

@@ -256,7 +256,8 @@ class PolicyQueriesTest {
                 new PolicyDryRun(List.of(PolicyReader.read(KnownCluster.policyTree("closed", "{}"))), false);
         List<BlockedFlow> cuts = new ArrayList<>();
 
-        int next = cluster.query(known -> change.evaluate(cluster.tracked(), 0, Duration.ZERO, known, cuts))
+        int next = cluster.query(
+                        known -> change.evaluate(cluster.tracked(), 0, Duration.ZERO, change.compare(known), cuts))
                 .toCompletableFuture()
                 .join();
 
