@@ -39,6 +39,9 @@ class RealKubernetesPluginIT {
             kubectl -n shop run proxy --image=%1$s --overrides='{"spec": {"nodeName": "node02", "hostNetwork": true}}'
             kubectl -n shop create deployment gateway --image=%1$s
             kubectl -n shop rollout status deployment/gateway
+            kubectl -n shop create cronjob backup --image=%1$s --schedule='* * * * *' --dry-run=client -o json |
+                sed 's/"schedule"/"concurrencyPolicy": "Forbid", &/' | kubectl create -f -
+            until kubectl -n shop get pods -o name | grep -q backup; do sleep 1; done
             kubectl -n shop expose pod db --port=5432 --target-port=15432
             kubectl -n shop expose pod db --name=peers --cluster-ip=None
             kubectl -n shop create service clusterip empty --tcp=80,443
@@ -102,6 +105,8 @@ class RealKubernetesPluginIT {
             trace web svc/empty tcp 80               | 1 | has the selector app=empty, which matches no pod
             trace web db.shop                        | 1 | targetPort is 15432/tcp
             trace deploy/gateway web                 | 0 | Using the pod shop/gateway-.*is answered
+            trace cronjob/backup web                 | 0 | Using the pod shop/backup-.*is answered
+            policy explain shop/backup db 15432      | 1 | blocked: shop/backup-
             policy explain shop/gateway db.shop 5432 | 1 | blocked: shop/gateway-
             ps --names                               | 0 | On node01:.*shop/web.*On node02:.*shop/db
             events --since 1h                        | 0 | INFO
