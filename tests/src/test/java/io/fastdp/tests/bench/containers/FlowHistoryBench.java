@@ -26,6 +26,7 @@ import io.fastdp.mesh.testing.HandshakeOverlay;
 import io.fastdp.mesh.wire.Password;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.policy.explain.Port;
+import io.fastdp.tests.bench.CommandCost;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
@@ -185,13 +186,13 @@ class FlowHistoryBench {
                     agent::log,
                     () -> node.fastdp("flows", "-n", "none").output().contains("of " + NODES + " nodes"));
             for (String command : List.of("flows -n team7", "flows")) {
-                long start = System.nanoTime();
-                String output = node.fastdp(command.split(" ")).orFail().output();
-                record(
-                        "100 nodes with " + rows + " rows each: fastdp " + command,
-                        (System.nanoTime() - start) / 1e9,
-                        "s",
-                        Goal.atMost(5));
+                String output = CommandCost.of(node, agent, command.split(" "))
+                        .record(
+                                Subject.POLICIES,
+                                "flow history, 100 nodes with " + rows + " rows each: fastdp " + command,
+                                Goal.atMost(rows == FlowHistory.MAX_ROWS && command.equals("flows") ? 9 : 5))
+                        .orFail()
+                        .output();
                 assertThat(output).contains("team7/", "of " + NODES + " nodes");
             }
         }

@@ -1,5 +1,6 @@
 package io.fastdp.tests.bench.scale;
 
+import static io.fastdp.tests.bench.CommandCost.cpuSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.config.Ipv6Range;
@@ -257,15 +258,6 @@ record AgentAmongPeers(Variant variant, int nodes, int pods) {
                 node.run("curl", "-fsS", "-o", "/dev/null", "-w", "%{time_total}", "http://127.0.0.1:6784" + page)
                         .orFail()
                         .output());
-    }
-
-    /** The CPU time that an agent has used, in user space and in the kernel. */
-    static double cpuSeconds(Agent agent) {
-        return ProcessHandle.of(agent.pid())
-                        .flatMap(process -> process.info().totalCpuDuration())
-                        .orElseThrow()
-                        .toMillis()
-                / 1e3;
     }
 
     private void record(String what, double measured, String unit) {

@@ -4,6 +4,7 @@ import static io.fastdp.tests.lab.kubernetes.KubernetesNode.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.tests.bench.CommandCost;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
@@ -77,7 +78,7 @@ class KubernetesScaleBench {
         Figures.record(
                 Subject.NODES, what + "memory", agent.resourceUsage().residentMebibytes(), "MiB", Goal.atMost(250));
         Figures.record(Subject.NODES, what + "live heap", agent.liveMebibytes(), "MiB");
-        Figures.record(Subject.NODES, what + "CPU time until then", AgentAmongPeers.cpuSeconds(agent), "s");
+        Figures.record(Subject.NODES, what + "CPU time until then", CommandCost.cpuSeconds(agent), "s");
         String remote = podName(NODES, PODS_PER_NODE - 1);
         assertThat(cluster.node()
                         .fastdp("policy", "explain", "shop/" + remote, "shop/" + workload(0) + "-local", "80")

@@ -2,6 +2,7 @@ package io.fastdp.tests.bench.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.tests.bench.CommandCost;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
@@ -10,11 +11,15 @@ import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Measures the run time of {@code fastdp nodes}, including the start of the program. */
+/** Measures the run time of {@code fastdp nodes} and other commands among many nodes, including the start of the program. */
 class NodeListBench {
     private static final int RUNS = 5;
 
@@ -40,9 +45,10 @@ class NodeListBench {
         }
     }
 
-    @Test
-    void thousandSimulatedNodes() {
-        AgentAmongPeers cluster = new AgentAmongPeers(AgentAmongPeers.Variant.VXLAN, AgentAmongPeers.LARGE, 1);
+    @ParameterizedTest
+    @ValueSource(ints = {100, AgentAmongPeers.LARGE})
+    void simulatedNodes(int size) {
+        AgentAmongPeers cluster = new AgentAmongPeers(AgentAmongPeers.Variant.VXLAN, size, 1);
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = cluster.launch(node);
@@ -51,7 +57,17 @@ class NodeListBench {
                             node, cluster.nodes(), cluster.pods(), Optional.of(AgentAmongPeers.IPV6)));
             try (others) {
                 cluster.awaitPods(agent);
-                measure(node, cluster.nodes(), RUNS, "1000 simulated nodes", Optional.of(Goal.atMost(3)));
+                String among = size + " simulated nodes";
+                measure(node, size, RUNS, among, Optional.of(Goal.atMost(3)));
+                for (String command : List.of("status", "events", "doctor")) {
+                    CommandResult result = IntStream.range(0, RUNS)
+                            .mapToObj(run -> CommandCost.of(node, agent, command))
+                            .sorted(Comparator.comparingDouble(CommandCost::seconds))
+                            .toList()
+                            .get(RUNS / 2)
+                            .record(Subject.CLUSTER, "fastdp " + command + " among " + among, Goal.atMost(3.2));
+                    assertThat(result.errors()).doesNotContain("not seen: node-", "not seen: other nodes");
+                }
             }
         }
     }

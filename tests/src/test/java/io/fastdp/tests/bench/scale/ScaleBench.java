@@ -2,6 +2,7 @@ package io.fastdp.tests.bench.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.tests.bench.CommandCost;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
@@ -164,7 +165,7 @@ class ScaleBench {
                     Subject.NODES,
                     what + "CPU time per agent until all are connected",
                     agents.stream()
-                            .mapToDouble(AgentAmongPeers::cpuSeconds)
+                            .mapToDouble(CommandCost::cpuSeconds)
                             .average()
                             .orElseThrow(),
                     "s",

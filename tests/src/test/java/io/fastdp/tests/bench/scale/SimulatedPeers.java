@@ -428,10 +428,12 @@ final class SimulatedPeers implements AutoCloseable {
         @Override
         public void onMessage(PeerConnection from, ProtocolMessage message) {
             if (message instanceof ProtocolMessage.GossipUnicast request
-                    && request.channel().equals(SimulatedSummary.CHANNEL)) {
-                SimulatedSummary.respond(request.payload().toArray(), pods)
-                        .ifPresent(response -> from.send(new ProtocolMessage.GossipUnicast(
-                                request.channel(), name, request.source(), Octets.of(response))));
+                    && request.channel().equals(SimulatedAnswers.CHANNEL)) {
+                for (var reply : SimulatedAnswers.to(request.payload().toArray(), pods)) {
+                    var unicast = new ProtocolMessage.GossipUnicast(
+                            request.channel(), name, request.source(), reply.payload());
+                    loop.schedule(reply.delay(), () -> from.send(unicast));
+                }
             }
             if (!(message instanceof ProtocolMessage.OverlayControl control)) {
                 return;
