@@ -43,7 +43,7 @@ public enum AgentFile {
 
     /** The companions that a file can have. A file with any other suffix, such as a backup, is not the agent's. */
     private static final List<String> SUFFIXES =
-            List.of("", ".old", ".damaged", ".old.damaged", ".new", ".old.new", ".keep", ".changes", ".lock");
+            List.of("", ".old", ".damaged", ".old.damaged", ".new", ".old.new", ".keep", ".spare", ".changes", ".lock");
 
     private final String fileName;
     private final Lifetime lifetime;

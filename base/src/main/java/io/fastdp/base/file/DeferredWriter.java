@@ -27,7 +27,7 @@ public final class DeferredWriter implements Closeable {
      */
     public static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(10), Duration.ofSeconds(10));
     private static final Logger LOG = LoggerFactory.getLogger(DeferredWriter.class);
 
     private final ScheduledExecutorService thread;
@@ -39,6 +39,11 @@ public final class DeferredWriter implements Closeable {
     private boolean isRetryPending;
     private int failures;
 
+    /** Writes the current state. */
+    public interface Write {
+        void run() throws IOException;
+    }
+
     /**
      * Creates a writer for a {@link StateFile}. A failure is logged once, and shown as a problem until a retry succeeds.
      *
@@ -47,7 +52,7 @@ public final class DeferredWriter implements Closeable {
      */
     public DeferredWriter(
             StateFile file, String threadName, OpenProblems problems, String consequence, Supplier<byte[][]> current) {
-        this(thread(threadName), new Backoff(RETRY, RETRY), writing(file, problems, consequence, current));
+        this(thread(threadName), BACKOFF, writing(file, problems, consequence, () -> file.write(current.get())));
     }
 
     /**
@@ -62,6 +67,12 @@ public final class DeferredWriter implements Closeable {
         this.write = write;
     }
 
+    /** Creates a writer for a {@link StateFile} that the caller writes itself, on the writer's thread. */
+    public static DeferredWriter of(
+            StateFile file, String threadName, OpenProblems problems, String consequence, Write write) {
+        return new DeferredWriter(thread(threadName), BACKOFF, writing(file, problems, consequence, write));
+    }
+
     /** Returns an executor with one thread, which exists only while there is work. */
     public static ScheduledExecutorService thread(String name) {
         ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Threads.named(name));
@@ -70,12 +81,11 @@ public final class DeferredWriter implements Closeable {
         return thread;
     }
 
-    private static BooleanSupplier writing(
-            StateFile file, OpenProblems problems, String consequence, Supplier<byte[][]> current) {
+    private static BooleanSupplier writing(StateFile file, OpenProblems problems, String consequence, Write write) {
         SaveFailures failures = new SaveFailures(file, problems);
         return () -> {
             try {
-                file.write(current.get());
+                write.run();
                 failures.clear();
                 return true;
             } catch (IOException e) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateFile {
     private static final String MAGIC = "fastdp-state crc32c=";
-    private static final int HEADER = MAGIC.length() + 8 + 1;
+    static final int HEADER = MAGIC.length() + 8 + 1;
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
 
     private final Path path;
@@ -57,9 +57,17 @@ public final class StateFile {
      * @throws IOException if the disk is full, read-only or broken; the old content is unchanged
      */
     public void write(byte[]... parts) throws IOException {
+        replaceBy(prepare(parts));
+    }
+
+    /** Writes the next generation to a temporary file. */
+    Path prepare(byte[]... parts) throws IOException {
         Files.createDirectories(path.getParent());
-        byte[][] all = ObjectArrays.concat(header(parts), parts);
-        Path temporary = isPrivate ? AtomicFile.preparePrivate(path, all) : AtomicFile.prepare(path, all);
+        byte[][] all = ObjectArrays.concat(header(checksum(parts)), parts);
+        return isPrivate ? AtomicFile.preparePrivate(path, all) : AtomicFile.prepare(path, all);
+    }
+
+    void replaceBy(Path temporary) throws IOException {
         AtomicFile.keepAs(path, sibling(".old"));
         AtomicFile.move(temporary, path);
     }
@@ -123,7 +131,9 @@ public final class StateFile {
             return Optional.empty();
         }
         byte[] content = Arrays.copyOfRange(bytes, HEADER, bytes.length);
-        return Arrays.equals(bytes, 0, HEADER, header(content), 0, HEADER) ? Optional.of(content) : Optional.empty();
+        return Arrays.equals(bytes, 0, HEADER, header(checksum(content)), 0, HEADER)
+                ? Optional.of(content)
+                : Optional.empty();
     }
 
     private static void setAside(Path file, String reason) {
@@ -136,15 +146,19 @@ public final class StateFile {
         }
     }
 
-    private static byte[] header(byte[]... parts) {
+    static int checksum(byte[]... parts) {
         CRC32C crc = new CRC32C();
         for (byte[] part : parts) {
             crc.update(part);
         }
-        return String.format("%s%08x\n", MAGIC, crc.getValue()).getBytes(UTF_8);
+        return (int) crc.getValue();
     }
 
-    private Path sibling(String suffix) {
+    static byte[] header(int checksum) {
+        return String.format("%s%08x\n", MAGIC, checksum).getBytes(UTF_8);
+    }
+
+    Path sibling(String suffix) {
         return path.resolveSibling(path.getFileName() + suffix);
     }
 }
