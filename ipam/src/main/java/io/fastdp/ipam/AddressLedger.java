@@ -14,6 +14,7 @@ import java.net.Inet4Address;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,8 @@ final class AddressLedger {
     private final UnconfirmedRanges unconfirmedRanges = new UnconfirmedRanges();
     private final SplitBrainPeers splitBrainPeers = new SplitBrainPeers();
     private final AddressQuarantine quarantine = new AddressQuarantine();
+    private final RecentReleases recentReleases = new RecentReleases();
+    private final Map<Inet4Address, String> fixedHolders = new HashMap<>();
     private final TreeSet<Long> strays = new TreeSet<>();
     /** Identifiers whose addresses have changed since the last save; may contain duplicates. */
     private final List<String> touched = new ArrayList<>();
@@ -47,7 +50,6 @@ final class AddressLedger {
     private AddressAssignments assignments = new AddressAssignments();
     private List<Cidr> excludedNetworks = List.of();
     private Optional<Cidr> fixedRange = Optional.empty();
-    private Map<Inet4Address, String> fixedHolders = Map.of();
     /** The excluded networks and the fixed range. */
     private List<Span> excluded = List.of();
 
@@ -90,6 +92,10 @@ final class AddressLedger {
         return quarantine;
     }
 
+    RecentReleases recentReleases() {
+        return recentReleases;
+    }
+
     PeerName self() {
         return ring.self();
     }
@@ -125,9 +131,9 @@ final class AddressLedger {
         spaceChanged = true;
     }
 
-    /** Sets the network whose addresses are not allocated, but can be claimed unless one of these holders has them. */
-    void fix(Cidr range, Map<Inet4Address, String> holders) {
-        fixedHolders = Map.copyOf(holders);
+    /** Sets the network whose addresses are not allocated, but can be claimed unless they have a holder. */
+    void fix(Cidr range, Map<Inet4Address, Optional<String>> changedHolders) {
+        changedHolders.forEach((address, holder) -> fixedHolders.compute(address, (key, old) -> holder.orElse(null)));
         if (!fixedRange.equals(Optional.of(range))) {
             fixedRange = Optional.of(range);
             exclude(excludedNetworks);
@@ -242,10 +248,12 @@ final class AddressLedger {
         return Spans.size(unconfirmedRanges.stale()) + (splitBrainPeers.isEmpty() ? 0 : space.size() - space.used());
     }
 
-    /** Takes the lowest free address in the span that is not excluded. Quarantined addresses come last. */
-    Optional<Cidr> allocate(Span within, String identifier, boolean container, int prefixLength) {
-        OptionalLong preferred = space.allocate(quarantine.subtractFrom(usable(within)));
-        OptionalLong taken = preferred.isPresent() ? preferred : space.allocate(usable(within));
+    /** Takes the lowest free address in the span that is not excluded. Recently released and quarantined ones come last. */
+    Optional<Cidr> allocate(Span within, String identifier, boolean container, int prefixLength, Instant now) {
+        List<Span> unquarantined = quarantine.subtractFrom(usable(within));
+        OptionalLong taken = space.allocate(recentReleases.subtractFrom(unquarantined, now));
+        taken = taken.isPresent() ? taken : space.allocate(unquarantined);
+        taken = taken.isPresent() ? taken : space.allocate(usable(within));
         Optional<Cidr> found = taken.stream()
                 .mapToObj(address -> new Cidr(Ipv4.ofLong(address), prefixLength))
                 .findFirst();
@@ -314,6 +322,7 @@ final class AddressLedger {
         } else if (!strays.remove(address)) {
             space.free(address);
             quarantine.onReleased(address);
+            recentReleases.onReleased(address, now);
             if (outdated || unconfirmedRanges.isSavedStateUnconfirmed()) {
                 // Only unconfirmed records say that we own it; other peers may have allocated it since.
                 withhold(List.of(Span.ofAddress(address)), PeerName.UNKNOWN, now);

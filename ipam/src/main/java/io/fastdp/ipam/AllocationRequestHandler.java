@@ -106,7 +106,8 @@ final class AllocationRequestHandler {
             return false;
         }
         int prefixLength = subnet.cidr().prefixLength();
-        Optional<Cidr> found = ledger.allocate(subnet.hosts(), wanted.identifier(), wanted.container(), prefixLength);
+        Optional<Cidr> found =
+                ledger.allocate(subnet.hosts(), wanted.identifier(), wanted.container(), prefixLength, now);
         if (found.isEmpty()) {
             exchange.ask(subnet.all(), now);
             return false;

@@ -159,6 +159,8 @@ public final class Allocator implements AllocatorLogic {
             ledger.exclude(excluded.networks());
         } else if (event instanceof AllocatorEvent.FixedRangeChanged fixed) {
             ledger.fix(fixed.range(), fixed.holders());
+        } else if (event instanceof AllocatorEvent.ReuseDelayed reuse) {
+            ledger.recentReleases().setDelay(reuse.delay());
         } else if (event instanceof AllocatorEvent.ComparingRing comparing) {
             ledger.setComparing(comparing.inProgress());
         } else if (event instanceof CallerGone gone) {

@@ -5,6 +5,7 @@ import io.fastdp.ipam.gossip.AllocationMessage;
 import io.fastdp.ipam.gossip.AllocationState;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.Inet4Address;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,9 +146,13 @@ public sealed interface AllocatorEvent {
     /**
      * Sets the network whose addresses are given out only on a claim. Neither saved nor sent to peers.
      *
-     * @param holders describes who has each address without the allocator; those cannot be claimed
+     * @param holders describes who has an address without the allocator, so that it cannot be claimed. It lists only the
+     *     changes since the last event, and is empty for an address that has become free.
      */
-    record FixedRangeChanged(Cidr range, Map<Inet4Address, String> holders) implements AllocatorEvent {}
+    record FixedRangeChanged(Cidr range, Map<Inet4Address, Optional<String>> holders) implements AllocatorEvent {}
+
+    /** For this long after its release, an address is allocated only if this peer has no other. Neither saved nor sent. */
+    record ReuseDelayed(Duration delay) implements AllocatorEvent {}
 
     /**
      * The peers that the mesh can reach.

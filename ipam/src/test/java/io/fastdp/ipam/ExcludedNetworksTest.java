@@ -31,13 +31,20 @@ final class ExcludedNetworksTest extends AllocatorScenario {
         send(
                 allocator,
                 new AllocatorEvent.FixedRangeChanged(
-                        Cidr.parse("10.32.0.0/24"), Map.of(Cidr.parseAddress("10.32.0.9"), "pod shop/db")));
+                        Cidr.parse("10.32.0.0/24"),
+                        Map.of(Cidr.parseAddress("10.32.0.9"), Optional.of("pod shop/db"))));
         exclude("10.32.1.0/24");
 
         assertThat(reply(send(allocator, allocate(1, "a")))).isEqualTo(given("10.32.2.0/12"));
         assertThat(reply(send(allocator, claim(2, "b", "10.32.0.8/12")))).isEqualTo(DONE);
         assertThat(reply(send(allocator, claim(3, "c", "10.32.0.9/12"))))
                 .isEqualTo(new Failed("address 10.32.0.9/12 is the fixed address of pod shop/db"));
+
+        send(
+                allocator,
+                new AllocatorEvent.FixedRangeChanged(
+                        Cidr.parse("10.32.0.0/24"), Map.of(Cidr.parseAddress("10.32.0.9"), Optional.empty())));
+        assertThat(reply(send(allocator, claim(4, "c", "10.32.0.9/12")))).isEqualTo(DONE);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.fastdp.feature;
 
 import java.net.Inet4Address;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -13,6 +12,6 @@ public interface ContainerNames {
     /** Removes the names of one address of a container. Completes when that has been saved. */
     CompletionStage<Void> remove(String container, Inet4Address address);
 
-    /** Gives addresses names below the agent's domain, in place of those of the previous call. */
-    void reserve(Map<Inet4Address, String> names);
+    /** Gives a reserved address a name below the agent's domain, in place of its previous one. Empty removes the name. */
+    void reserve(Inet4Address address, Optional<String> name);
 }

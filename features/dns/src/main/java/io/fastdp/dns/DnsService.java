@@ -84,9 +84,7 @@ public final class DnsService implements AutoCloseable {
     /** The previous agent's {@link KnownNamesFile}, until the names are loaded. */
     private volatile Set<String> knownBefore;
 
-    /** Guarded by this, like the next field and the listeners. */
-    private long savedChanges;
-
+    /** Guarded by this, like the listeners. */
     private boolean savedPeersHaveNames;
 
     private DnsService(
@@ -205,11 +203,10 @@ public final class DnsService implements AutoCloseable {
     }
 
     private synchronized void save() {
-        long changes = table.ownChanges();
+        var changes = table.takeOwnChanges();
         boolean peersHaveNames = isLoading || table.hasPeersNames();
-        if (changes != savedChanges || peersHaveNames != savedPeersHaveNames) {
-            saved.save(new NameStateFile.Content(table.ownWithTombstones(), peersHaveNames));
-            savedChanges = changes;
+        if (!changes.isEmpty() || peersHaveNames != savedPeersHaveNames) {
+            saved.save(changes, peersHaveNames);
             savedPeersHaveNames = peersHaveNames;
         }
     }
@@ -281,7 +278,7 @@ public final class DnsService implements AutoCloseable {
                         .toList(),
                 options.ttl(),
                 table.live(),
-                table.own().size(),
+                table.ownCount(),
                 table::all,
                 Stream.of(listenProblem, resolvConfProblem, full)
                         .flatMap(Optional::stream)

@@ -1,10 +1,17 @@
 package io.fastdp.dns;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+
+import com.google.common.collect.Lists;
 import io.fastdp.base.file.AtomicFile;
 import io.fastdp.base.file.IoReason;
+import io.fastdp.base.text.DomainNames;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -25,7 +32,7 @@ final class KnownNamesFile {
 
     private final Path file;
     private final String domain;
-    private long writtenChanges = -1;
+    private boolean isCurrent;
     private boolean isFailing;
 
     KnownNamesFile(Path file, String domain) {
@@ -45,23 +52,21 @@ final class KnownNamesFile {
         }
     }
 
-    /** Replaces the file atomically if the table has changed. A failure is logged once, and the next call retries. */
+    /**
+     * Appends the names that were added to the table. After any other change, it replaces the file atomically. A failure is
+     * logged once, and the next call retries.
+     */
     void update(NameTable table) {
-        long changes = table.changes();
-        if (changes == writtenChanges) {
-            return;
-        }
-        String suffix = "." + domain;
-        StringBuilder text = new StringBuilder("\n");
-        for (String name : table.liveNames()) {
-            if (name.endsWith(suffix) && name.indexOf('\n') < 0) {
-                text.append(name, 0, name.length() - domain.length()).append('\n');
-            }
-        }
-        table.liveAddresses().forEach(each -> text.append(each.getHostAddress()).append('\n'));
+        Optional<List<NameEntry>> added = table.takeAdditions().filter(any -> isCurrent);
         try {
-            AtomicFile.write(file, text);
-            writtenChanges = changes;
+            isCurrent = false;
+            if (added.isEmpty()) {
+                AtomicFile.write(file, "\n" + lines(table.liveNames(), table.liveAddresses()));
+            } else if (!added.get().isEmpty()) {
+                List<String> names = Lists.transform(added.get(), each -> DomainNames.canonical(each.hostname()));
+                Files.writeString(file, lines(names, Lists.transform(added.get(), NameEntry::address)), APPEND);
+            }
+            isCurrent = true;
             isFailing = false;
         } catch (IOException e) {
             if (!isFailing) {
@@ -72,5 +77,17 @@ final class KnownNamesFile {
             }
             isFailing = true;
         }
+    }
+
+    private StringBuilder lines(List<String> names, List<Inet4Address> addresses) {
+        String suffix = "." + domain;
+        StringBuilder text = new StringBuilder();
+        for (String name : names) {
+            if (name.endsWith(suffix) && name.indexOf('\n') < 0) {
+                text.append(name, 0, name.length() - domain.length()).append('\n');
+            }
+        }
+        addresses.forEach(each -> text.append(each.getHostAddress()).append('\n'));
+        return text;
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.dns;
 
 import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.JsonListFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
@@ -11,6 +12,7 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -30,6 +32,7 @@ final class NameStateFile {
     private static final Logger LOG = LoggerFactory.getLogger(NameStateFile.class);
 
     private final StateFile file;
+    private final JsonListFile<NameEntry, NameEntry> lists;
 
     /**
      * The content of the file. Immutable.
@@ -54,6 +57,7 @@ final class NameStateFile {
 
     NameStateFile(String dbPrefix) {
         file = new StateFile(AgentFile.NAMES.path(dbPrefix));
+        lists = new JsonListFile<>(file, 2, each -> each.isLive() ? 0 : 1, NameStateFile::encode);
     }
 
     Content read(PeerName self) {
@@ -86,10 +90,15 @@ final class NameStateFile {
                 saved.tombstone().orElse(0L));
     }
 
-    void save(Content content) {
+    /** @param changes since the last call, as {@link NameTable#takeOwnChanges} returns them */
+    void save(Map<NameEntry, Optional<NameEntry>> changes, boolean peersHaveNames) {
         try {
-            file.write(Json.write(
-                    new Saved(FORMAT, names(content, true), names(content, false), content.peersHaveNames())));
+            lists.save(
+                    List.of(
+                            "{\"version\":" + FORMAT + ",\"names\":[",
+                            "],\"removed\":[",
+                            "],\"peersHaveNames\":" + peersHaveNames + "}"),
+                    changes);
         } catch (IOException e) {
             LOG.warn(
                     "Cannot save DNS names to {}, so a restart will lose those added with 'dns-add': {}",
@@ -98,15 +107,12 @@ final class NameStateFile {
         }
     }
 
-    private static List<SavedName> names(Content content, boolean live) {
-        return content.entries().stream()
-                .filter(each -> each.isLive() == live)
-                .map(each -> new SavedName(
-                        each.hostname(),
-                        each.container(),
-                        each.address().getHostAddress(),
-                        Optional.of(each.version()),
-                        Optional.of(each.tombstone())))
-                .toList();
+    private static byte[] encode(NameEntry entry) {
+        return Json.write(new SavedName(
+                entry.hostname(),
+                entry.container(),
+                entry.address().getHostAddress(),
+                Optional.of(entry.version()),
+                Optional.of(entry.tombstone())));
     }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,9 @@ public final class NameTable implements Gossiper {
     /** Once the table has this many entries, new ones from other peers are ignored. */
     static final int MAX_ENTRIES = 200_000;
 
+    /** Bounds the list of {@link #takeAdditions}, which may have no caller. */
+    private static final int MAX_ADDITIONS = 10_000;
+
     /** Stands for the container of a reserved address. */
     private static final String RESERVED = "reserved";
 
@@ -66,11 +70,17 @@ public final class NameTable implements Gossiper {
     private final NavigableSet<String> bySuffix = new TreeSet<>(NameTable::compareFromTheEnd);
 
     private final SetMultimap<Inet4Address, NameEntry> byAddress = HashMultimap.create();
+
+    /** The live entries that this node has registered. */
+    private final SetMultimap<String, NameEntry> ownByContainer = HashMultimap.create();
+
+    private final Map<Inet4Address, NameEntry> reserved = new HashMap<>();
     private Consumer<GossipData> broadcast = data -> {};
     private int size;
-    private volatile List<NameEntry> reserved = List.of();
-    private long ownChanges;
-    private long changes;
+    private Map<NameEntry, Optional<NameEntry>> ownChanges = new HashMap<>();
+
+    /** See {@link #takeAdditions}. */
+    private Optional<List<NameEntry>> additions = Optional.empty();
 
     /** The entries of one peer, by their keys. */
     private static final class Origin {
@@ -124,19 +134,40 @@ public final class NameTable implements Gossiper {
         }
     }
 
-    /** Replaces the names of the addresses that all nodes have reserved. They are neither gossiped nor saved here. */
-    public synchronized void setReserved(Map<Inet4Address, String> hostnames) {
-        reserved.forEach(this::unindex);
-        reserved = hostnames.entrySet().stream()
-                .map(each -> new NameEntry(each.getValue(), self, RESERVED, each.getKey(), 0, 0))
-                .toList();
-        reserved.forEach(this::index);
-        changes++;
+    /** Sets or removes the name of an address that all nodes have reserved. It is neither gossiped nor saved here. */
+    public synchronized void setReserved(Inet4Address address, Optional<String> hostname) {
+        Optional.ofNullable(reserved.remove(address)).ifPresent(this::unindex);
+        hostname.map(name -> new NameEntry(name, self, RESERVED, address, 0, 0)).ifPresent(entry -> {
+            reserved.put(address, entry);
+            index(entry);
+        });
     }
 
-    /** Removes the matching names of this node. */
+    /** Removes the matching names of this node. It tests all of them. */
     public synchronized void remove(Predicate<NameEntry> which) {
-        publish(own().stream()
+        remove(ownByContainer.values(), which);
+    }
+
+    /** Removes the matching names of one container of this node. */
+    public synchronized void remove(String container, Predicate<NameEntry> which) {
+        remove(ownByContainer.get(container), which);
+    }
+
+    /** Removes the names of this node that have all of the given parts. */
+    public synchronized void remove(
+            Optional<String> container, Optional<Inet4Address> address, Optional<String> hostname) {
+        List<Collection<NameEntry>> matches = new ArrayList<>();
+        container.ifPresent(it -> matches.add(ownByContainer.get(it)));
+        address.ifPresent(it -> matches.add(byAddress.get(it)));
+        hostname.ifPresent(it -> matches.add(byName.get(DomainNames.canonical(it))));
+        remove(
+                matches.stream().min(Comparator.comparingInt(Collection::size)).orElse(ownByContainer.values()),
+                each -> ownByContainer.containsEntry(each.container(), each)
+                        && matches.stream().allMatch(match -> match.contains(each)));
+    }
+
+    private void remove(Collection<NameEntry> candidates, Predicate<NameEntry> which) {
+        publish(candidates.stream()
                 .filter(which)
                 .map(each -> each.with(each.version() + 1, now()))
                 .toList());
@@ -149,14 +180,14 @@ public final class NameTable implements Gossiper {
         }
     }
 
-    /** The names that this node has registered. */
-    public synchronized List<NameEntry> own() {
-        return origin(self).entries.values().stream().filter(NameEntry::isLive).toList();
+    /** The names that this node has registered for a container. */
+    public synchronized List<NameEntry> own(String container) {
+        return List.copyOf(ownByContainer.get(container));
     }
 
-    /** The entries of this node, including tombstones. */
-    List<NameEntry> ownWithTombstones() {
-        return of(self::equals);
+    /** The number of names that this node has registered. */
+    synchronized int ownCount() {
+        return ownByContainer.size();
     }
 
     /** Whether the table has entries of another peer that has been seen in the mesh. */
@@ -167,14 +198,21 @@ public final class NameTable implements Gossiper {
                         && !each.getValue().entries.isEmpty());
     }
 
-    /** A counter that increases whenever {@link #ownWithTombstones} changes. */
-    synchronized long ownChanges() {
-        return ownChanges;
+    /** Returns this node's entries and tombstones that have changed since the last call, by key. Expired ones are empty. */
+    synchronized Map<NameEntry, Optional<NameEntry>> takeOwnChanges() {
+        Map<NameEntry, Optional<NameEntry>> taken = ownChanges;
+        ownChanges = new HashMap<>();
+        return taken;
     }
 
-    /** A counter that increases whenever an entry of any peer changes. */
-    synchronized long changes() {
-        return changes;
+    /**
+     * Returns the live entries of all peers that were added since the last call. The result is empty if that list would not
+     * describe all changes, for example after a removal.
+     */
+    synchronized Optional<List<NameEntry>> takeAdditions() {
+        Optional<List<NameEntry>> taken = additions;
+        additions = Optional.of(new ArrayList<>());
+        return taken;
     }
 
     /** The canonical names of all live entries. */
@@ -231,7 +269,12 @@ public final class NameTable implements Gossiper {
 
     /** All entries including tombstones, sorted by name. */
     public List<NameEntry> all() {
-        return Stream.concat(of(peer -> true).stream(), reserved.stream())
+        List<NameEntry> all;
+        synchronized (this) {
+            all = new ArrayList<>(of(peer -> true));
+            all.addAll(reserved.values());
+        }
+        return all.stream()
                 .sorted(Comparator.comparing((NameEntry each) -> DomainNames.canonical(each.hostname()))
                         .thenComparing(NameEntry.ORDER))
                 .toList();
@@ -295,12 +338,17 @@ public final class NameTable implements Gossiper {
 
     private void put(NameEntry entry) {
         drop(entry);
-        origin(entry.origin()).entries.put(entry.key(), entry);
+        NameEntry key = entry.key();
+        origin(entry.origin()).entries.put(key, entry);
         size++;
-        changes++;
-        ownChanges += entry.origin().equals(self) ? 1 : 0;
         if (entry.isLive()) {
             index(entry);
+        }
+        if (entry.origin().equals(self)) {
+            ownChanges.put(key, Optional.of(entry));
+            if (entry.isLive()) {
+                ownByContainer.put(entry.container(), entry);
+            }
         }
     }
 
@@ -309,14 +357,21 @@ public final class NameTable implements Gossiper {
         byName.put(name, entry);
         bySuffix.add(name);
         byAddress.put(entry.address(), entry);
+        additions = additions.filter(list -> list.size() < MAX_ADDITIONS);
+        additions.ifPresent(list -> list.add(entry));
     }
 
     private void drop(NameEntry entry) {
         NameEntry known = origin(entry.origin()).entries.remove(entry.key());
         if (known != null) {
             size--;
-            changes++;
-            unindex(known);
+            if (known.isLive()) {
+                unindex(known);
+            }
+            if (known.origin().equals(self)) {
+                ownChanges.put(known.key(), Optional.empty());
+                ownByContainer.remove(known.container(), known);
+            }
         }
     }
 
@@ -327,6 +382,7 @@ public final class NameTable implements Gossiper {
             bySuffix.remove(name);
         }
         byAddress.remove(entry.address(), entry);
+        additions = Optional.empty();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.fastdp.mesh.wire.ProtocolException;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,6 +59,54 @@ class NameTableTest {
         gossip(one, two);
         known.update(two);
         assertThat(known.read()).isEmpty();
+    }
+
+    @Test
+    void knownNamesGainAdditionsAndReturnAfterTheirFileWasDeleted(@TempDir Path directory) throws IOException {
+        KnownNamesFile known = new KnownNamesFile(directory.resolve("known-names"), "weave.local.");
+        one.add(WEB, "c1", ADDRESS);
+        known.update(one);
+        one.add("db.weave.local.", "c2", Cidr.parseAddress("10.32.0.2"));
+        known.update(one);
+        assertThat(directory.resolve("known-names")).hasContent("\nweb.\n10.32.0.1\ndb.\n10.32.0.2\n");
+
+        Files.delete(directory.resolve("known-names"));
+        one.add("cache.weave.local.", "c1", ADDRESS);
+        known.update(one);
+        known.update(one);
+
+        assertThat(known.read()).containsExactlyInAnyOrder("web.", "db.", "cache.", "10.32.0.1", "10.32.0.2");
+    }
+
+    @Test
+    void removalNeedsAllGivenPartsAndSparesNamesOfPeersAndReservations() throws ProtocolException {
+        two.add(WEB, "c1", ADDRESS);
+        gossip(two, one);
+        one.setReserved(ADDRESS, Optional.of(WEB));
+        one.add(WEB, "c1", ADDRESS);
+        one.add(WEB, "c2", Cidr.parseAddress("10.32.0.2"));
+        one.add("db.weave.local.", "c1", ADDRESS);
+
+        one.remove(Optional.empty(), Optional.of(ADDRESS), Optional.of("WEB.weave.local"));
+
+        assertThat(one.all().stream().filter(each -> !each.isLive()))
+                .extracting(NameEntry::key)
+                .containsExactly(new NameEntry(WEB, PeerName.of(1), "c1", ADDRESS, 0, 0));
+        assertThat(one.ownCount()).isEqualTo(2);
+    }
+
+    @Test
+    void expiredTombstoneLeavesTheFile(@TempDir Path folder) {
+        NameStateFile file = new NameStateFile(folder + "/");
+        one.add(WEB, "c1", ADDRESS);
+        one.remove(any -> true);
+        file.save(one.takeOwnChanges(), false);
+        now = now.plus(NameTable.TOMBSTONE_LIFETIME).plusSeconds(1);
+
+        one.expireTombstones();
+        file.save(one.takeOwnChanges(), false);
+
+        assertThat(file.read(PeerName.of(1)).entries()).isEmpty();
     }
 
     @Test
@@ -133,7 +182,7 @@ class NameTableTest {
     }
 
     private NameTable restarted(Path folder) {
-        new NameStateFile(folder + "/").save(new NameStateFile.Content(one.ownWithTombstones(), true));
+        new NameStateFile(folder + "/").save(one.takeOwnChanges(), true);
         NameTable next = table(1);
         next.restore(new NameStateFile(folder + "/").read(PeerName.of(1)).entries());
         return next;
@@ -159,13 +208,14 @@ class NameTableTest {
     @Test
     void versionThatAPeerReportsIsSaved() throws ProtocolException {
         one.add(WEB, "c1", ADDRESS);
-        long before = one.ownChanges();
+        one.takeOwnChanges();
 
-        one.onGossip(NameGossipCodec.encode(List.of(one.own().get(0).with(4, 0)), now.getEpochSecond())
+        one.onGossip(NameGossipCodec.encode(List.of(one.own("c1").get(0).with(4, 0)), now.getEpochSecond())
                 .get(0));
 
-        assertThat(one.ownChanges()).isGreaterThan(before);
-        assertThat(one.ownWithTombstones()).extracting(NameEntry::version).containsExactly(4L);
+        assertThat(one.takeOwnChanges().values())
+                .extracting(each -> each.orElseThrow().version())
+                .containsExactly(4L);
     }
 
     @Test

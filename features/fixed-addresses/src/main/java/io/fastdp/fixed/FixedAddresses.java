@@ -2,6 +2,9 @@ package io.fastdp.fixed;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
 import io.fastdp.base.file.DeferredWriter;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.base.log.OpenProblems;
@@ -46,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -92,9 +96,12 @@ public final class FixedAddresses implements Reservations.Range, Closeable {
     /** The grants of all nodes that this node has confirmed. Their announcements may not have arrived yet. */
     private final Set<AddressUse> confirmed = untilAttached();
 
+    /** The addresses whose reservations have changed since the allocator was last told. */
+    private final Set<Inet4Address> untold = ConcurrentHashMap.newKeySet();
+
     private volatile ClusterAddressUses.View view;
     private volatile Optional<PodAddresses> pods = Optional.empty();
-    private Map<Inet4Address, String> toldAllocator = Map.of();
+    private Map<Inet4Address, String> toldPods = Map.of();
 
     /**
      * The parts of the agent that this class uses.
@@ -133,7 +140,10 @@ public final class FixedAddresses implements Reservations.Range, Closeable {
         node.problems().watch(gossip.overflow());
         this.channel = node.mesh().channel(AddressUseGossip.CHANNEL, gossip);
         node.attached().follow(all -> changed());
-        node.reserved().follow(this::changed);
+        node.reserved().follow(address -> {
+            untold.add(address);
+            changed();
+        });
         node.mesh().addListener(event -> {
             if (event instanceof MeshEvent.ViewChanged) {
                 changed();
@@ -325,7 +335,7 @@ public final class FixedAddresses implements Reservations.Range, Closeable {
     }
 
     private Stream<AddressUse> uses(Predicate<Holder> which) {
-        return Stream.concat(status().holders().stream().filter(which).map(Holder::use), confirmed.stream());
+        return Stream.concat(view.status().holders().stream().filter(which).map(Holder::use), confirmed.stream());
     }
 
     /** The uids of the pods that have each address on a reachable node. */
@@ -342,12 +352,23 @@ public final class FixedAddresses implements Reservations.Range, Closeable {
     private synchronized void tellAllocator() {
         Map<Inet4Address, String> held = new HashMap<>();
         uses(any -> true).filter(AddressUse::isFixed).forEach(each -> held.put(each.address(), "pod " + each.holder()));
-        node.reserved()
-                .all()
-                .forEach(each -> held.put(each.address(), each.toHolder().toString()));
-        if (!held.equals(toldAllocator)) {
-            toldAllocator = held;
-            node.allocator().post(new AllocatorEvent.FixedRangeChanged(range, held));
+        MapDifference<Inet4Address, String> difference = Maps.difference(toldPods, held);
+        toldPods = held;
+        Map<Inet4Address, Optional<String>> changes = new HashMap<>();
+        for (Inet4Address address : Iterables.concat(
+                Iterables.consumingIterable(untold),
+                difference.entriesOnlyOnLeft().keySet(),
+                difference.entriesOnlyOnRight().keySet(),
+                difference.entriesDiffering().keySet())) {
+            changes.put(
+                    address,
+                    node.reserved()
+                            .at(address)
+                            .map(each -> each.toHolder().toString())
+                            .or(() -> Optional.ofNullable(held.get(address))));
+        }
+        if (!changes.isEmpty()) {
+            node.allocator().post(new AllocatorEvent.FixedRangeChanged(range, changes));
         }
     }
 

@@ -94,9 +94,10 @@ public final class FlowRecorder implements AutoCloseable {
 
     /**
      * How long a new container waits after the previous holder has released its address. By then, all nodes have
-     * usually learnt of the release and read their counters.
+     * usually learnt of the release and read their counters. The allocator avoids such addresses, so
+     * only a container with a chosen address or in a full range waits.
      */
-    private static final Duration REUSE_DELAY = Duration.ofMillis(600);
+    public static final Duration REUSE_DELAY = Duration.ofMillis(600);
 
     private final Node node;
     private final String bootId = BootId.read();

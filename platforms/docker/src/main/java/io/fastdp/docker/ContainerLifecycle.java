@@ -143,7 +143,7 @@ final class ContainerLifecycle {
                 .map(ContainerInfo.Summary::id)
                 .collect(Collectors.toSet());
         Set.copyOf(running.keySet()).stream().filter(id -> !live.contains(id)).forEach(this::stopped);
-        removeNames(each -> each.isOfDocker() && !live.contains(each.container()));
+        names.ifPresent(it -> it.table().remove(each -> each.isOfDocker() && !live.contains(each.container())));
         attachments.addresses().ifPresent(addresses -> {
             var unused = addresses
                     .allAddresses()
@@ -352,14 +352,13 @@ final class ContainerLifecycle {
         Set<Inet4Address> addresses = wanted.stream().map(Name::address).collect(Collectors.toSet());
         Set<Name> old = Sets.difference(run.named, wanted);
         if (run.attaching.isEmpty() && !wanted.equals(run.named)) {
-            removeNames(each -> each.container().equals(container.id())
-                    && (old.contains(Name.of(each)) || !addresses.contains(each.address())));
+            removeNames(container.id(), each -> old.contains(Name.of(each)) || !addresses.contains(each.address()));
             run.named = wanted;
         }
     }
 
-    private void removeNames(Predicate<NameEntry> which) {
-        names.ifPresent(it -> it.table().remove(which));
+    private void removeNames(String container, Predicate<NameEntry> which) {
+        names.ifPresent(it -> it.table().remove(container, which));
     }
 
     /** Removes a stopped container's names, and schedules the release of its addresses. */
@@ -367,7 +366,7 @@ final class ContainerLifecycle {
         Running run = running.remove(id);
         liveness.report(id, false);
         problems.remove(id);
-        removeNames(each -> each.container().equals(id));
+        removeNames(id, any -> true);
         if (run != null && (run.attaching.isPresent() || !run.attached.isEmpty())) {
             run.attaching.ifPresent(result -> result.cancel(false));
             releaseLater(id);

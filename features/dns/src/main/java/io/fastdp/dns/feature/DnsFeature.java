@@ -1,7 +1,6 @@
 package io.fastdp.dns.feature;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.text.DomainNames;
@@ -213,15 +212,13 @@ public final class DnsFeature implements Feature<DnsOptions.Settings, DnsStatus>
 
         @Override
         public CompletionStage<Void> remove(String container, Inet4Address address) {
-            service.table()
-                    .remove(each ->
-                            each.container().equals(container) && each.address().equals(address));
+            service.table().remove(Optional.of(container), Optional.of(address), Optional.empty());
             return service.flush();
         }
 
         @Override
-        public void reserve(Map<Inet4Address, String> names) {
-            service.table().setReserved(Map.copyOf(Maps.transformValues(names, name -> name + "." + service.domain())));
+        public void reserve(Inet4Address address, Optional<String> name) {
+            service.table().setReserved(address, name.map(label -> label + "." + service.domain()));
         }
     }
 }

@@ -93,8 +93,7 @@ final class DnsHandler {
         return request.first("fqdn")
                 .map(name -> names.table().addresses(DomainNames.qualified(name, names.domain())).stream())
                 .or(() -> request.first("container")
-                        .map(id -> names.table().own().stream()
-                                .filter(each -> each.container().equals(id))
+                        .map(id -> names.table().own(id).stream()
                                 .map(NameEntry::address)
                                 .distinct()))
                 .map(addresses -> ApiResponse.ok(addresses
@@ -121,12 +120,7 @@ final class DnsHandler {
         if (request.puts()) {
             return add(names, DomainNames.absolute(name.orElse("")), words.get(0), address.orElseThrow());
         }
-        names.table()
-                .remove(each -> (words.isEmpty() || each.container().equals(words.get(0)))
-                        && address.map(each.address()::equals).orElse(true)
-                        && name.map(DomainNames::canonical)
-                                .map(DomainNames.canonical(each.hostname())::equals)
-                                .orElse(true));
+        names.table().remove(words.stream().findFirst(), address, name);
         return ApiResponse.noContent();
     }
 

@@ -16,7 +16,6 @@ import io.fastdp.netlink.MacAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Connects the reservations of the fixed range to the mesh, the disk, the DNS server and the kernel.
@@ -32,20 +31,20 @@ record ReservationAssembly(ReservationTable table, GossipChannel channel, Option
         LaunchConfig config = context.config();
         var table = new ReservationTable(range, InstantSource.system());
         var file = new StateFile(AgentFile.RESERVATIONS.path(config.identity().dbPrefix()));
-        table.follow(() -> node.host()
+        table.follow(address -> node.host()
                 .names()
-                .ifPresent(names -> names.reserve(table.all().stream()
-                        .filter(each -> !each.isGateway())
-                        .collect(Collectors.toMap(ReservedAddress::address, ReservedAddress::name)))));
+                .ifPresent(names -> names.reserve(
+                        address,
+                        table.at(address).filter(each -> !each.isGateway()).map(ReservedAddress::name))));
         file.read(table::merge);
         DeferredWriter writer = context.parts()
-                .add(new DeferredWriter(
+                .add(DeferredWriter.of(
                         file,
                         "fastdp-reserved",
                         context.problems(),
                         "reserved addresses would be lost if all nodes restarted",
-                        table::encode));
-        table.follow(() -> writer.saveWithin(Duration.ZERO));
+                        table.writerOf(file)));
+        table.follow(any -> writer.saveWithin(Duration.ZERO));
         context.problems().watch(table.overflow());
         var host = new SharedGateway.Host(
                 config.datapath().bridge(),

@@ -1,5 +1,10 @@
 package io.fastdp.fixed.reserved;
 
+import com.google.common.collect.SortedSetMultimap;
+import com.google.common.collect.TreeMultimap;
+import io.fastdp.base.file.DeferredWriter;
+import io.fastdp.base.file.JsonListFile;
+import io.fastdp.base.file.StateFile;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
@@ -15,16 +20,18 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,11 +52,19 @@ public final class ReservationTable implements ComparedGossiper {
     private static final Logger LOG = LoggerFactory.getLogger(ReservationTable.class);
 
     private final Map<Long, Entry> entries = new TreeMap<>();
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    /** The addresses of the entries that are in effect. */
+    private final SortedSetMultimap<String, Long> byName = TreeMultimap.create();
+
+    private final List<Consumer<Inet4Address>> listeners = new ArrayList<>();
     private final InstantSource clock;
     private final TableOverflow overflow;
     private final Cidr range;
-    private volatile List<ReservedAddress> current = List.of();
+
+    /** The result of {@link #all}; null after a change. */
+    private @Nullable List<ReservedAddress> current;
+
+    private Map<Long, Optional<Entry>> unsaved = new HashMap<>();
     private boolean hasWarned;
 
     /** The version is a time in milliseconds since 1970. */
@@ -86,22 +101,36 @@ public final class ReservationTable implements ComparedGossiper {
         return overflow;
     }
 
-    /** Runs an action after each change. It must not block. */
-    public void follow(Runnable listener) {
+    /** Passes each stored address to a listener now, and later each one that has changed. It must not block. */
+    public synchronized void follow(Consumer<Inet4Address> listener) {
         listeners.add(listener);
+        entries.keySet().forEach(key -> listener.accept(Ipv4.ofLong(key)));
     }
 
     /** The reservations, sorted by address. */
-    public List<ReservedAddress> all() {
+    public synchronized List<ReservedAddress> all() {
+        if (current == null) {
+            current = entries.keySet().stream()
+                    .flatMap(key -> at(Ipv4.ofLong(key)).stream())
+                    .toList();
+        }
         return current;
+    }
+
+    public synchronized Optional<ReservedAddress> at(Inet4Address address) {
+        return Optional.ofNullable(entries.get(Ipv4.toLong(address)))
+                .filter(entry -> !entry.name().isEmpty() && range.contains(address))
+                .map(entry -> new ReservedAddress(address, entry.name()));
+    }
+
+    /** The addresses that are reserved for a name, in ascending order. */
+    synchronized List<Inet4Address> addressesOf(String name) {
+        return byName.get(name).stream().map(Ipv4::ofLong).toList();
     }
 
     /** Nodes that could not reach each other may have chosen several. All of them work. */
     public List<Inet4Address> gateways() {
-        return current.stream()
-                .filter(ReservedAddress::isGateway)
-                .map(ReservedAddress::address)
-                .toList();
+        return addressesOf(ReservedAddress.GATEWAY);
     }
 
     /** Gives an address to a name, or releases it if the name is blank. Returns the message to broadcast. */
@@ -113,8 +142,16 @@ public final class ReservationTable implements ComparedGossiper {
                         MAX_ADDRESSES + " different addresses have been reserved: use one that was released"));
     }
 
-    public synchronized byte[][] encode() {
-        return new Batch(List.copyOf(entries.values())).encode().toArray(byte[][]::new);
+    /** Returns the action that saves the table in a file. Only one thread may run it, and it blocks on the disk. */
+    public DeferredWriter.Write writerOf(StateFile file) {
+        var list = new JsonListFile<Long, Entry>(file, 1, any -> 0, Json::write);
+        return () -> list.save(List.of("{\"format\":" + FORMAT + ",\"reservations\":[", "]}"), takeUnsaved());
+    }
+
+    private synchronized Map<Long, Optional<Entry>> takeUnsaved() {
+        Map<Long, Optional<Entry>> taken = unsaved;
+        unsaved = new HashMap<>();
+        return taken;
     }
 
     /** Merges a message or a file, and returns what is new. Nothing changes if it is malformed. */
@@ -137,19 +174,22 @@ public final class ReservationTable implements ComparedGossiper {
             if (known == null && entries.size() >= MAX_ADDRESSES) {
                 overflow.record(each.address() + " is not reserved on this node");
             } else if (known == null || PRECEDENCE.compare(each, known) > 0) {
-                entries.put(each.key(), each);
+                put(each);
                 news.add(each);
             }
         }
-        if (news.isEmpty()) {
-            return Optional.empty();
-        }
-        current = entries.values().stream()
-                .map(each -> new ReservedAddress(Ipv4.ofLong(each.key()), each.name()))
-                .filter(each -> !each.name().isEmpty() && range.contains(each.address()))
-                .toList();
-        listeners.forEach(Runnable::run);
-        return Optional.of(new Batch(news));
+        return news.isEmpty() ? Optional.empty() : Optional.of(new Batch(news));
+    }
+
+    private void put(Entry entry) {
+        long key = entry.key();
+        Inet4Address address = Ipv4.ofLong(key);
+        at(address).ifPresent(old -> byName.remove(old.name(), key));
+        entries.put(key, entry);
+        at(address).ifPresent(next -> byName.put(next.name(), key));
+        unsaved.put(key, Optional.of(entry));
+        current = null;
+        listeners.forEach(each -> each.accept(address));
     }
 
     private boolean isValid(Entry entry) {

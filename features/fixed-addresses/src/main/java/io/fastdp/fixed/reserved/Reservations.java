@@ -1,6 +1,7 @@
 package io.fastdp.fixed.reserved;
 
 import com.google.common.collect.Lists;
+import com.google.common.net.InetAddresses;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
@@ -8,6 +9,7 @@ import io.fastdp.ipam.address.Span;
 import io.fastdp.mesh.gossip.GossipData;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -59,7 +61,7 @@ public final class Reservations {
         if (wanted.isGateway()) {
             requireGateway();
         }
-        if (table.all().contains(wanted)) {
+        if (table.at(address).equals(Optional.of(wanted))) {
             return;
         }
         if (!range.network().contains(address)) {
@@ -71,7 +73,8 @@ public final class Reservations {
                     text
                             + " belongs to a Service range, or is the first or last address of the subnet: choose another address");
         }
-        Optional<AddressUse> other = uses().filter(each ->
+        Optional<AddressUse> other = uses(table.at(address).stream())
+                .filter(each ->
                         each.address().equals(address) && !each.identifier().equals(given))
                 .findFirst();
         if (other.isPresent()) {
@@ -83,10 +86,13 @@ public final class Reservations {
 
     /** Releases one address, or all addresses of a name. */
     public synchronized void release(String nameOrAddress) throws IOException {
-        List<ReservedAddress> found = table.all().stream()
-                .filter(each -> each.name().equalsIgnoreCase(nameOrAddress)
-                        || each.address().getHostAddress().equals(nameOrAddress))
-                .toList();
+        List<Inet4Address> addresses = new ArrayList<>(table.addressesOf(nameOrAddress.toLowerCase(Locale.ROOT)));
+        if (InetAddresses.isInetAddress(nameOrAddress)
+                && InetAddresses.forString(nameOrAddress) instanceof Inet4Address address) {
+            addresses.add(address);
+        }
+        List<ReservedAddress> found =
+                addresses.stream().flatMap(each -> table.at(each).stream()).toList();
         if (found.isEmpty()) {
             throw new IOException("there is no such reservation: 'fastdp ip list' shows them");
         }
@@ -105,7 +111,9 @@ public final class Reservations {
         requireGateway();
         if (table.gateways().isEmpty()) {
             Span all = Span.of(range.network());
-            Set<Long> used = uses().map(each -> Ipv4.toLong(each.address())).collect(Collectors.toSet());
+            Set<Long> used = uses(table.all().stream())
+                    .map(each -> Ipv4.toLong(each.address()))
+                    .collect(Collectors.toSet());
             List<Span> unusable = range.unusable();
             Supplier<LongStream> free = () -> LongStream.iterate(all.end() - 2, all::contains, each -> each - 1)
                     .filter(each -> !used.contains(each) && unusable.stream().noneMatch(span -> span.contains(each)));
@@ -124,7 +132,7 @@ public final class Reservations {
         }
     }
 
-    private Stream<AddressUse> uses() throws IOException {
-        return Stream.concat(table.all().stream().map(each -> each.toHolder().use()), range.containers().stream());
+    private Stream<AddressUse> uses(Stream<ReservedAddress> reserved) throws IOException {
+        return Stream.concat(reserved.map(each -> each.toHolder().use()), range.containers().stream());
     }
 }

@@ -4,17 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.base.file.StateFile;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.ipam.address.Span;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,29 +51,37 @@ class ReservationsTest {
         return new ReservationTable(RANGE, InstantSource.fixed(Instant.ofEpochMilli(1000)));
     }
 
+    private static byte[] encode(ReservationTable of) {
+        return of.complete().orElseThrow().encode().get(0);
+    }
+
     private static Inet4Address address(int last) {
         return Cidr.parseAddress("10.47.0." + last);
     }
 
     @Test
-    void formatIsReadAndWritten() throws IOException {
+    void formatIsReadAndWritten(@TempDir Path directory) throws IOException {
+        StateFile file = new StateFile(directory.resolve("reservations"));
+
         table.merge(FILE.getBytes(UTF_8));
+        table.writerOf(file).run();
 
         assertThat(table.all()).containsExactly(new ReservedAddress(address(1), "vm1"));
-        assertThat(table.encode()[0]).asString(UTF_8).isEqualTo(FILE);
+        assertThat(encode(table)).asString(UTF_8).isEqualTo(FILE);
+        assertThat(file.read().orElseThrow()).asString(UTF_8).isEqualToIgnoringWhitespace(FILE);
     }
 
     @Test
     void releaseOutlastsAnAbsentNodesCopyFromAFasterClock() throws IOException {
         ReservationTable absent = newTable();
         absent.merge(FILE.getBytes(UTF_8));
-        table.merge(absent.encode()[0]);
+        table.merge(encode(absent));
 
         reservations.release("VM1");
 
         assertThat(table.digests()).isNotEqualTo(absent.digests());
-        assertThat(table.onGossip(absent.encode()[0])).isEmpty();
-        assertThat(absent.onGossip(table.encode()[0])).isPresent();
+        assertThat(table.onGossip(encode(absent))).isEmpty();
+        assertThat(absent.onGossip(encode(table))).isPresent();
         assertThat(absent.all()).isEmpty();
         assertThat(table.digests()).isEqualTo(absent.digests());
     }
@@ -93,6 +105,31 @@ class ReservationsTest {
         reservations.reserve("vm1", address(1));
 
         assertThatThrownBy(() -> reservations.reserve(name, address(last))).hasMessageContaining(reason);
+    }
+
+    @Test
+    void releaseTakesOneAddressOrAllOfAName() throws IOException {
+        reservations.reserve("vm1", address(1));
+        reservations.reserve("vm1", address(2));
+        reservations.reserve("vm1", address(3));
+        reservations.release("10.47.0.2");
+        reservations.reserve("vm2", address(2));
+
+        reservations.release("vm1");
+
+        assertThat(table.all()).containsExactly(new ReservedAddress(address(2), "vm2"));
+    }
+
+    @Test
+    void listenerGetsTheStoredAddressesAndThenOnlyChanges() throws IOException {
+        List<Inet4Address> followed = new ArrayList<>();
+        reservations.reserve("vm1", address(1));
+
+        table.follow(followed::add);
+        reservations.reserve("vm2", address(2));
+        reservations.release("vm1");
+
+        assertThat(followed).containsExactly(address(1), address(2), address(1));
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.fastdp.flows.FlowRecorder;
 import io.fastdp.flows.FlowRpc;
 import io.fastdp.flows.cli.FlowsCommand;
 import io.fastdp.flows.history.FlowHistory;
+import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -119,6 +120,7 @@ public final class FlowsFeature implements Feature<FlowsFeature.Settings, FlowHi
         rpc.register(
                 FlowRpc.KIND,
                 new FlowRpc(recorder::current, config.mesh().password().isPresent()));
+        node.allocator().ifPresent(it -> it.post(new AllocatorEvent.ReuseDelayed(FlowRecorder.REUSE_DELAY)));
         return Optional.of(new Running(recorder, sources, new AtomicReference<>(RemoteEndpoints.NONE)));
     }
 
