@@ -129,6 +129,9 @@ final class FirewallAssembly {
 
     /** The containers' addresses in the fixed range. They are local, whichever node owns their part of the ring. */
     private static List<Cidr> inFixedRange(List<Attachment> containers, LaunchConfig.Ipam ipam) {
+        if (ipam.fixedRange().isEmpty()) {
+            return List.of();
+        }
         return containers.stream()
                 .flatMap(each -> each.addressesWithGuest().stream())
                 .flatMap(each -> ipam.inFixedRange(each).stream())

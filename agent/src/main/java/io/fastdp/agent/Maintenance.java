@@ -66,7 +66,7 @@ final class Maintenance {
         devices.setup().selector().restartWhenModuleAppears(bridge, scheduler, agent.restart(mesh));
         forwarding.addresses().ifPresent(this::maintainAddresses);
         if (bridge.routerPort().isPresent()) {
-            var detector = new AddressMoveDetector(loop::state, scheduler, host::search);
+            var detector = new AddressMoveDetector(loop::state, host.attached()::isAttaching, scheduler, host::search);
             String name = agent.config.datapath().bridge();
             boolean hasIpv6 = agent.config.ipam().ipv6().isPresent();
             agent.parts.add(

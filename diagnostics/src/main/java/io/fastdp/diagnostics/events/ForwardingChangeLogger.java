@@ -4,6 +4,7 @@ import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.endpoints.RemoteEndpoints;
+import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.LocalEndpoint;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
@@ -63,9 +64,12 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
                 it -> "at " + it.peer() + list(it.addresses()));
         remote = next;
         if (state.endpoints().local() != local) {
+            Set<MacAddress> here =
+                    EndpointTable.localChanges(local, state.endpoints().local());
             logChanges(
                     "Container",
-                    Maps.difference(local, state.endpoints().local()),
+                    Maps.difference(
+                            only(here, local), only(here, state.endpoints().local())),
                     state.endpoints().local().size(),
                     it -> "on this node" + list(it.addresses()));
             local = state.endpoints().local();

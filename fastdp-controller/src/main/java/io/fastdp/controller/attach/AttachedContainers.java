@@ -1,6 +1,6 @@
 package io.fastdp.controller.attach;
 
-import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Multiset;
@@ -39,7 +39,7 @@ public final class AttachedContainers {
     private final Map<String, Attachment> known = new HashMap<>();
 
     /** The host ends whose attachment is in progress. */
-    private final Multiset<String> incomplete = HashMultiset.create();
+    private final Multiset<String> incomplete = ConcurrentHashMultiset.create();
 
     /** The running scans by number, each with the host ends that have changed since it began. Its result is stale for those. */
     private final NavigableMap<Long, Set<String>> scans = new TreeMap<>();
@@ -84,6 +84,11 @@ public final class AttachedContainers {
     /** The current list. Unlike the other methods, it never waits for a listener. */
     public List<Attachment> lastPublished() {
         return published;
+    }
+
+    /** Whether an attachment is in progress. It never waits either. */
+    public boolean isAttaching() {
+        return !incomplete.isEmpty();
     }
 
     /** Decides which addresses the containers own. */
@@ -155,10 +160,15 @@ public final class AttachedContainers {
         }
         scans.headMap(scan).clear();
         stale.addAll(incomplete);
+        Map<String, Attachment> before = new HashMap<>(known);
         known.keySet().retainAll(stale);
-        found.stream()
-                .filter(each -> !stale.contains(each.hostLink()))
-                .forEach(each -> known.put(each.hostLink(), each));
+        for (Attachment each : found) {
+            if (!stale.contains(each.hostLink())) {
+                // An unchanged attachment stays the same object, which listeners can compare quickly.
+                Attachment earlier = before.get(each.hostLink());
+                known.put(each.hostLink(), each.equals(earlier) ? earlier : each);
+            }
+        }
         publish();
     }
 
@@ -177,9 +187,13 @@ public final class AttachedContainers {
         Map<MacAddress, ImmutableSet<InetAddress>> endpoints = new LinkedHashMap<>();
         for (Attachment each : all) {
             // A guest may have a MAC address of its own, so only it can answer ARP for its addresses.
-            Set<InetAddress> ofGuest = each.guest().map(GuestPort::addresses).orElse(Set.of());
             endpoints.putIfAbsent(
-                    each.mac(), Sets.difference(each.addresses(), ofGuest).immutableCopy());
+                    each.mac(),
+                    each.guest().isPresent()
+                            ? Sets.difference(
+                                            each.addresses(), each.guest().get().addresses())
+                                    .immutableCopy()
+                            : each.addresses());
             each.guest()
                     .filter(guest -> guest.isActive() && ownership.mayUse(each.hostIndex(), guest.mac()))
                     .ifPresent(guest -> endpoints.putIfAbsent(guest.mac(), ImmutableSet.of()));

@@ -1,5 +1,6 @@
 package io.fastdp.controller.attach;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.PortAlias.Word;
@@ -185,9 +186,13 @@ public record Attachment(
     }
 
     /** The addresses without prefix lengths. */
-    public Set<InetAddress> addresses() {
-        return Stream.concat(prefixes.stream().map(IpPrefix::address), remembered.stream())
-                .collect(Collectors.toUnmodifiableSet());
+    public ImmutableSet<InetAddress> addresses() {
+        ImmutableSet.Builder<InetAddress> all = ImmutableSet.builder();
+        for (IpPrefix each : prefixes) {
+            all.add(each.address());
+        }
+        remembered.ifPresent(all::add);
+        return all.build();
     }
 
     /**

@@ -7,9 +7,11 @@ import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.FdbEntry;
+import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -30,7 +32,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the network namespace and the container-side interface of each veth on the bridge. The kernel reports only a
- * numeric id (nsid) for the namespace of a veth's other end. So this class compares that id with the id of every
+ * numeric id (nsid) for the namespace of a veth's other end. Reading needs no more than that id since Linux
+ * 4.20. To enter a namespace, this class compares its id with the id of every
  * candidate: the namespaces that {@code ip netns} or Docker has mounted, and those of all processes. Thread-safe.
  */
 public final class AttachmentSearch {
@@ -66,13 +69,30 @@ public final class AttachmentSearch {
 
     List<Attachment> of(Link bridge) throws IOException {
         List<Attachment> found = new ArrayList<>();
-        List<Link> ports = ports(bridge);
+        List<Link> ports = new ArrayList<>();
+        for (Link port : ports(bridge)) {
+            readByNamespaceId(port).ifPresentOrElse(found::add, () -> ports.add(port));
+        }
         Visitor reader = (port, inside, inner) ->
                 found.add(Attachment.seen(port, inner.mac(), ContainerEndConfigurer.addresses(inside, inner)));
         Collection<List<Link>> hidden =
                 ports.isEmpty() ? List.of() : NetworkNamespace.batch(() -> visit(ports, reader));
         found.addAll(remembered(bridge, hidden));
         return found;
+    }
+
+    /** Reads a container's end without entering its namespace. Empty if that has no address, or the kernel cannot do it. */
+    private Optional<Attachment> readByNamespaceId(Link port) throws NetlinkException {
+        int namespace = port.details().peerNamespaceId().orElse(-1);
+        Optional<LinkIndex> peer = port.details().peer();
+        if (namespace < 0 || peer.isEmpty()) {
+            return Optional.empty();
+        }
+        List<InterfaceAddress> all = NetlinkCalls.ifPresent(
+                        () -> route.addresses().inNamespace(namespace), Errno.EACCES, Errno.EPERM)
+                .orElse(List.of());
+        Optional<Link> inner = all.isEmpty() ? Optional.empty() : route.links().inNamespace(namespace, peer.get());
+        return inner.map(link -> Attachment.seen(port, link.mac(), ContainerEndConfigurer.addresses(all, link)));
     }
 
     /** The host ends of containers' interfaces on a bridge. */

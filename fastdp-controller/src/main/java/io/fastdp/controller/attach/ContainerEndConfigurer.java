@@ -232,7 +232,12 @@ public final class ContainerEndConfigurer {
 
     /** The link's addresses without link-local ones, which other hosts never use. */
     public static Set<IpPrefix> addresses(RouteNetlink inside, Link link) throws NetlinkException {
-        return inside.addresses().of(link.index()).stream()
+        return addresses(inside.addresses().of(link.index()), link);
+    }
+
+    static Set<IpPrefix> addresses(List<InterfaceAddress> ofNamespace, Link link) {
+        return ofNamespace.stream()
+                .filter(each -> each.link().equals(link.index()))
                 .map(InterfaceAddress::prefix)
                 .filter(prefix -> !prefix.address().isLinkLocalAddress())
                 .collect(Collectors.toUnmodifiableSet());

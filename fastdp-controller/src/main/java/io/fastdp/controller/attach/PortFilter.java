@@ -1,5 +1,6 @@
 package io.fastdp.controller.attach;
 
+import com.google.common.collect.ImmutableSet;
 import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.retry.RetryTimer;
 import io.fastdp.firewall.table.ManagedTable;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +31,12 @@ public final class PortFilter implements AttachedContainers.Listener, Closeable 
     /** Null until the first list arrives, so that the table of an earlier agent stays as it is. */
     private @Nullable List<Attachment> attached;
 
+    private Set<LinkIndex> ports = Set.of();
+
+    /** The list from which {@link #wanted} was made. */
+    private List<Attachment> wantedFor = List.of();
+
+    private @Nullable TableContent wanted;
     private boolean unsupported;
     private boolean backsOff;
 
@@ -43,7 +49,9 @@ public final class PortFilter implements AttachedContainers.Listener, Closeable 
     /** Filters new ports at once. A detach does not wait for the kernel, because the next repair removes its port. */
     @Override
     public synchronized void listed(List<Attachment> all) {
-        boolean hasNewPorts = attached == null || !ports(attached).containsAll(ports(all));
+        Set<LinkIndex> before = ports;
+        ports = ports(all);
+        boolean hasNewPorts = attached == null || !before.containsAll(ports);
         attached = all;
         // A refused transaction takes milliseconds, which every attach would have to wait for.
         if (hasNewPorts && !unsupported) {
@@ -60,7 +68,11 @@ public final class PortFilter implements AttachedContainers.Listener, Closeable 
 
     private void write(List<Attachment> all, boolean audits) {
         try {
-            table.write(content.apply(all));
+            if (wanted == null || !all.equals(wantedFor)) {
+                wanted = content.apply(all);
+                wantedFor = all;
+            }
+            table.write(wanted);
             if (audits && table.repair()) {
                 LOG.info("Restored an nftables table for the containers' ports, which another program had changed");
             }
@@ -78,7 +90,7 @@ public final class PortFilter implements AttachedContainers.Listener, Closeable 
     }
 
     static Set<LinkIndex> ports(List<Attachment> all) {
-        return all.stream().map(Attachment::hostIndex).collect(Collectors.toSet());
+        return all.stream().map(Attachment::hostIndex).collect(ImmutableSet.toImmutableSet());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.LocalEndpoint;
 import io.fastdp.controller.kernel.KernelScheduler;
@@ -9,6 +10,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -20,14 +22,23 @@ public final class AddressMoveDetector implements NeighbourRelay.Listener {
     /** A newly attached container announces its address before the agent has recorded it. */
     private static final Duration RESCAN_DELAY = Duration.ofMillis(100);
 
+    /** On a full or busy node that takes longer, and a needless rescan would delay the next attachment too. */
+    private static final Duration DELAY_WHILE_ATTACHING = Duration.ofMillis(500);
+
+    private final BooleanSupplier isAttaching;
     private final Supplier<ForwardingState> state;
     private final KernelScheduler scheduler;
     private final KernelScheduler.KernelWork rescan;
     private final AtomicBoolean waiting = new AtomicBoolean();
+    private final AtomicBoolean waitingForAttachment = new AtomicBoolean();
 
     /** @param rescan rescans all containers; runs on the scheduler's thread */
     public AddressMoveDetector(
-            Supplier<ForwardingState> state, KernelScheduler scheduler, KernelScheduler.KernelWork rescan) {
+            Supplier<ForwardingState> state,
+            BooleanSupplier isAttaching,
+            KernelScheduler scheduler,
+            KernelScheduler.KernelWork rescan) {
+        this.isAttaching = isAttaching;
         this.state = state;
         this.scheduler = scheduler;
         this.rescan = rescan;
@@ -35,9 +46,11 @@ public final class AddressMoveDetector implements NeighbourRelay.Listener {
 
     @Override
     public void announced(InetAddress address, MacAddress mac, boolean local) {
-        if (isNews(address, mac, local) && waiting.compareAndSet(false, true)) {
-            scheduler.later(RESCAN_DELAY, "announced address", () -> {
-                waiting.set(false);
+        boolean mayBeNew = local && Attachment.isDerived(mac, address) && isAttaching.getAsBoolean();
+        AtomicBoolean isWaiting = mayBeNew ? waitingForAttachment : waiting;
+        if (isNews(address, mac, local) && isWaiting.compareAndSet(false, true)) {
+            scheduler.later(mayBeNew ? DELAY_WHILE_ATTACHING : RESCAN_DELAY, "announced address", () -> {
+                isWaiting.set(false);
                 if (isNews(address, mac, local)) {
                     rescan.run();
                 }

@@ -185,21 +185,33 @@ public final class EndpointClaims {
      */
     public List<EndpointClaim> claimsToAnnounce(
             PeerName self, Map<MacAddress, ImmutableSet<InetAddress>> wanted, OptionalInt mtu, long epochMillis) {
-        return claimsToAnnounce(self, wanted, mtu, epochMillis, Set.of());
+        return claimsToAnnounce(self, wanted, mtu, epochMillis, Set.of(), Map.of());
     }
 
-    /** The same, but the claims on {@linkplain EndpointGossip#setInherited inherited} addresses only follow this node's earlier ones. */
+    /**
+     * The same, but the claims on {@linkplain EndpointGossip#setInherited inherited} addresses only follow this node's earlier ones.
+     *
+     * @param announced endpoints whose claims are known to have these addresses, so that they need not be decoded
+     */
     List<EndpointClaim> claimsToAnnounce(
             PeerName self,
             Map<MacAddress, ImmutableSet<InetAddress>> wanted,
             OptionalInt mtu,
             long epochMillis,
-            Set<MacAddress> inherited) {
+            Set<MacAddress> inherited,
+            Map<MacAddress, ImmutableSet<InetAddress>> announced) {
         List<EndpointClaim> made = new ArrayList<>();
-        Map<MacAddress, ImmutableSet<InetAddress>> present = new LinkedHashMap<>(wanted);
+        Map<MacAddress, ImmutableSet<InetAddress>> present = new LinkedHashMap<>();
+        wanted.forEach((mac, addresses) -> {
+            if (!addresses.equals(announced.get(mac)) || !isNewest(self, mac)) {
+                present.put(mac, addresses);
+            }
+        });
         present.put(MacAddress.ZERO, EndpointClaim.encodeMtu(mtu));
         present.forEach((mac, all) -> {
-            ImmutableSet<InetAddress> addresses = ImmutableSet.copyOf(Iterables.limit(all, ClaimCodec.MAX_ADDRESSES));
+            ImmutableSet<InetAddress> addresses = all.size() <= ClaimCodec.MAX_ADDRESSES
+                    ? all
+                    : ImmutableSet.copyOf(Iterables.limit(all, ClaimCodec.MAX_ADDRESSES));
             EndpointClaim known = of(self).get(mac);
             boolean isCurrent = known != null
                     && known.present()
@@ -216,13 +228,13 @@ public final class EndpointClaims {
                 made.add(new EndpointClaim(self, mac, version, true, addresses));
             }
         });
-        for (EndpointClaim claim : of(self).values()) {
+        for (MacAddress mac : of(self).keySet()) {
+            if (mac.isZero() || wanted.containsKey(mac) || !isClaimedBy(self, mac)) {
+                continue;
+            }
             // The bridge's first list may lack a guest. After a withdrawal, the next claim would be the newest.
-            boolean staysClaimed =
-                    inherited.contains(claim.mac()) && locate(claim.mac()).equals(Optional.of(self));
-            if (claim.present() && !present.containsKey(claim.mac()) && !staysClaimed) {
-                made.add(new EndpointClaim(
-                        self, claim.mac(), nextVersion(self, claim.mac(), epochMillis), false, ImmutableSet.of()));
+            if (!inherited.contains(mac) || !locate(mac).equals(Optional.of(self))) {
+                made.add(new EndpointClaim(self, mac, nextVersion(self, mac, epochMillis), false, ImmutableSet.of()));
             }
         }
         return made;
@@ -244,6 +256,13 @@ public final class EndpointClaims {
      * The newest known version on an address, which a new claim must exceed; 0 if there is none. Claims about other peers
      * as a whole do not compete.
      */
+    /** Whether this node claims an address, and no claim of another is newer. It decodes nothing. */
+    private boolean isNewest(PeerName self, MacAddress mac) {
+        PeerClaims own = packed(self);
+        int position = own.position(mac.toLong());
+        return position >= 0 && own.isPresent(position) && own.version(position) == newestVersion(self, mac);
+    }
+
     private long newestVersion(PeerName self, MacAddress mac) {
         long newest = 0;
         for (PeerName peer : mac.isZero() ? List.of(self) : index.claimants(mac.toLong())) {

@@ -2,6 +2,7 @@ package io.fastdp.controller.endpoints;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import io.fastdp.base.log.TableOverflow;
@@ -116,9 +117,10 @@ public final class EndpointGossip implements ComparedGossiper {
      *
      * @param channel broadcasts the claims
      */
-    public void announce(GossipChannel channel, Map<MacAddress, ImmutableSet<InetAddress>> endpoints) {
-        local.set(Optional.of(new LocalState(channel, Map.copyOf(endpoints))));
-        reassert();
+    public synchronized void announce(GossipChannel channel, Map<MacAddress, ImmutableSet<InetAddress>> endpoints) {
+        Optional<LocalState> before =
+                local.getAndSet(Optional.of(new LocalState(channel, ImmutableMap.copyOf(endpoints))));
+        reassert(requireNonNull(before).map(LocalState::endpoints).orElse(Map.of()));
     }
 
     /**
@@ -239,12 +241,22 @@ public final class EndpointGossip implements ComparedGossiper {
 
     /** Makes and broadcasts the claims that this node's endpoints need, and returns them. */
     private List<EndpointClaim> reassert() {
+        return reassert(Map.of());
+    }
+
+    /** @param announced the endpoints whose addresses this node's claims are known to have */
+    private synchronized List<EndpointClaim> reassert(Map<MacAddress, ImmutableSet<InetAddress>> announced) {
         Optional<LocalState> wanted = requireNonNull(local.get());
         if (wanted.isEmpty()) {
             return List.of();
         }
         List<EndpointClaim> made = claims().claimsToAnnounce(
-                        self, wanted.get().endpoints(), requireNonNull(mtu.get()), clock.millis(), inherited);
+                        self,
+                        wanted.get().endpoints(),
+                        requireNonNull(mtu.get()),
+                        clock.millis(),
+                        inherited,
+                        announced);
 
         if (!made.isEmpty()) {
             mergeAndNotify(known -> known.mergeOwn(made));

@@ -9,10 +9,12 @@ import io.fastdp.controller.forwarding.LocalEndpoint.Origin;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -87,8 +89,32 @@ public record EndpointTable(
      */
     public Set<MacAddress> changedSince(EndpointTable before, Set<PeerName> peers) {
         Set<MacAddress> changed = remote.changedSince(before.remote);
-        changed.addAll(Sets.symmetricDifference(local.keySet(), before.local.keySet()));
+        localChanges(before.local, local).stream()
+                .filter(mac -> local.containsKey(mac) != before.local.containsKey(mac))
+                .forEach(changed::add);
         peers.forEach(peer -> changed.addAll(claims.addressesOf(peer)));
+        return changed;
+    }
+
+    /** The addresses whose local endpoint has come, changed or gone. */
+    @SuppressWarnings("ReferenceEquality") // what is shared has not changed
+    public static Set<MacAddress> localChanges(
+            Map<MacAddress, LocalEndpoint> before, Map<MacAddress, LocalEndpoint> after) {
+        Set<MacAddress> changed = new HashSet<>();
+        if (before == after) {
+            return changed;
+        }
+        int common = 0;
+        for (Map.Entry<MacAddress, LocalEndpoint> each : after.entrySet()) {
+            LocalEndpoint earlier = before.get(each.getKey());
+            common += earlier == null ? 0 : 1;
+            if (!Objects.equals(each.getValue(), earlier)) {
+                changed.add(each.getKey());
+            }
+        }
+        if (common < before.size()) {
+            changed.addAll(Sets.difference(before.keySet(), after.keySet()));
+        }
         return changed;
     }
 
@@ -157,7 +183,12 @@ public record EndpointTable(
         attached.forEach((mac, addresses) -> {
             LocalEndpoint known = all.get(mac);
             if (!hasLeft(mac) && (known == null || known.origin() != Origin.BRIDGE)) {
-                all.put(mac, new LocalEndpoint(addresses, Origin.ATTACHED));
+                boolean isUnchanged = known != null
+                        && known.origin() == Origin.ATTACHED
+                        && known.addresses().equals(addresses);
+                if (!isUnchanged) { // An endpoint that stays the same object is quick to compare.
+                    all.put(mac, new LocalEndpoint(addresses, Origin.ATTACHED));
+                }
             }
         });
         Set<MacAddress> stillYielded = new LinkedHashSet<>(yielded);

@@ -85,14 +85,14 @@ public record ReachableEndpoints(
         Sets.symmetricDifference(tunnels.entrySet(), before.tunnels.entrySet())
                 .forEach(port -> otherwise.add(port.getKey()));
         otherwise.addAll(Sets.symmetricDifference(lost, before.lost));
-        if (!table.local().equals(before.table.local())) {
+        Set<MacAddress> local = EndpointTable.localChanges(before.table.local(), table.local());
+        if (!local.isEmpty()) {
             otherwise.addAll(lost);
         }
         Set<MacAddress> changed = table.changedSince(before.table, otherwise);
         changed.addAll(learned.keySet());
         changed.addAll(before.learned.keySet());
-        Sets.symmetricDifference(table.local().entrySet(), before.table.local().entrySet())
-                .forEach(entry -> changed.add(entry.getKey()));
+        changed.addAll(local);
         return changed;
     }
 

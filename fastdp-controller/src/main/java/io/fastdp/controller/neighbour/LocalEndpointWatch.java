@@ -48,6 +48,9 @@ public final class LocalEndpointWatch implements Closeable {
     /** That interval grows by as much again for each multiple of this many forwarding entries, as its cost does. */
     private static final int ENTRIES_PER_REREAD = 2_000;
 
+    /** The same for local ports, for each of which the kernel walks the whole table. */
+    private static final int PORTS_PER_REREAD = 150;
+
     private final RouteEvents events;
     private final RouteNetlink route;
     private final LinkIndex bridge;
@@ -62,6 +65,7 @@ public final class LocalEndpointWatch implements Closeable {
     private boolean stale = true;
 
     private long lastRead;
+    private int localPorts;
 
     private LocalEndpointWatch(
             RouteEvents events,
@@ -135,7 +139,8 @@ public final class LocalEndpointWatch implements Closeable {
     }
 
     private void receive() throws NetlinkException {
-        stale |= System.nanoTime() - lastRead > REREAD.toNanos() * (1 + notifications.tableSize() / ENTRIES_PER_REREAD);
+        int intervals = 1 + notifications.tableSize() / ENTRIES_PER_REREAD + localPorts / PORTS_PER_REREAD;
+        stale |= System.nanoTime() - lastRead > REREAD.toNanos() * intervals;
         if (stale) {
             notifications.onMissed();
             reload();
@@ -160,11 +165,13 @@ public final class LocalEndpointWatch implements Closeable {
         }
         watch.onLink(link.get());
         List<FdbEntry> local = new ArrayList<>();
+        localPorts = 0;
         for (Link port : route.links().portsOf(bridge)) {
             watch.onPort(port);
             view.onLink(port);
             // The kernel walks the whole table for each port that it dumps, and most ports may lead to peers.
             if (!view.leadsToPeers(port.index())) {
+                localPorts++;
                 local.addAll(route.fdb().ofPort(bridge, port.index()));
             }
         }

@@ -1,5 +1,7 @@
 package io.fastdp.controller.neighbour;
 
+import com.google.common.collect.MapMaker;
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PortFilter;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.HookPriority;
@@ -13,8 +15,8 @@ import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.route.LinkIndex;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Drops the replies that the bridge itself gives to ARP probes and IPv6 duplicate address detection, so that only an
@@ -57,10 +59,9 @@ public final class ProbeReplyFilter {
             .drop();
 
     /** The index is part of the name, because only some kernels apply a chain to a later device of the same name. */
-    private record PortChain(String device, LinkIndex port) implements TableContent.OnDevice {
-        @Override
-        public String chainName() {
-            return device + "-" + port.value();
+    private record PortChain(String chainName, String device) implements TableContent.OnDevice {
+        static PortChain of(Attachment port) {
+            return new PortChain(port.hostLink() + "-" + port.hostIndex().value(), port.hostLink());
         }
 
         @Override
@@ -86,9 +87,11 @@ public final class ProbeReplyFilter {
                 .is(PacketField.SOURCE_MAC, FieldValue.mac(bridge))
                 .accept();
         List<NftRule> shared = List.of(fromHost, ARP_REPLY, ADVERTISEMENT);
+        // A chain that stays the same object is quick to compare. Weak keys are compared by identity.
+        Map<Attachment, PortChain> chains = new MapMaker().weakKeys().makeMap();
         return new PortFilter(new ManagedTable(kernel, AgentTable.PROBES, NftFamily.NETDEV), attached -> {
             TableContent content = new TableContent().chain(NftChain.of(LOCAL), shared);
-            attached.forEach(each -> content.chain(new PortChain(each.hostLink(), each.hostIndex())));
+            attached.forEach(each -> content.chain(chains.computeIfAbsent(each, PortChain::of)));
             return content;
         });
     }

@@ -176,7 +176,7 @@ public final class PortGuard implements Closeable {
 
     private void run() throws IOException, InterruptedException {
         List<Integer> owners = Stream.of(0, ownUser()).distinct().toList();
-        try (RouteNetlink route = RouteNetlink.open(kernel)) {
+        try (RouteNetlink route = RouteNetlink.openForAudits(kernel)) {
             while (loop.nextRound()) {
                 PortPlan plan = plan(route, owners);
                 Stopwatch age = Stopwatch.createStarted();

@@ -57,7 +57,7 @@ public record DeviceSetupContext(
         DatapathOptions options = config.datapath();
         DataPathSelector selector = DataPathSelector.forAgent(kernel, options.hooks(), parts);
         PathMtuLookup paths = parts.add(PathMtuLookup.open());
-        RouteNetlink route = parts.add(RouteNetlink.open(kernel));
+        RouteNetlink route = parts.add(RouteNetlink.openForAudits(kernel));
         DeviceMtuSetter links = new DeviceMtuSetter(
                 route,
                 options.bridge(),

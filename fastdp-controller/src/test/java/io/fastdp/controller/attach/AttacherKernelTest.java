@@ -18,6 +18,7 @@ import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.route.BridgePortOption;
 import io.fastdp.netlink.route.FdbEntry;
+import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -505,6 +506,33 @@ class AttacherKernelTest {
             assertThat(node.namespace.call(attacher::list))
                     .as("without reading the FDB again")
                     .isEqualTo(found);
+        }
+    }
+
+    @Test
+    void anInterfaceWithAnAddressIsReadWithoutFindingItsNamespace() throws IOException {
+        try (NetworkNamespace hidden = NetworkNamespace.create();
+                RouteNetlink inside = RouteNetlink.open(hidden.kernel())) {
+            node.route
+                    .links()
+                    .create(LinkSpec.veth(
+                                    "vethwepl1234567",
+                                    LinkSpec.peer("ethwe").withMac(MAC).inNamespace(hidden))
+                            .withMaster(node.link("weave").index()));
+            IpPrefix address = IpPrefix.parse("10.32.0.9/12");
+            inside.addresses()
+                    .add(new InterfaceAddress(
+                            inside.links().get("ethwe").orElseThrow().index(), address));
+            inside.addresses()
+                    .add(new InterfaceAddress(
+                            inside.links().get("lo").orElseThrow().index(), IpPrefix.parse("192.0.2.1/32")));
+
+            List<Attachment> found = node.namespace.call(node.attacher()::list);
+
+            assertThat(found).singleElement().satisfies(a -> {
+                assertThat(a.mac()).isEqualTo(MAC);
+                assertThat(a.prefixes()).containsExactly(address);
+            });
         }
     }
 

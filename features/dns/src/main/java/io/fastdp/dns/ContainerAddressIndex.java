@@ -1,8 +1,10 @@
 package io.fastdp.dns;
 
-import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.SetMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multiset;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.forwarding.EndpointTable;
@@ -11,10 +13,8 @@ import io.fastdp.netlink.MacAddress;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -29,10 +29,13 @@ import java.util.function.Supplier;
 final class ContainerAddressIndex {
 
     private final Supplier<EndpointTable> endpoints;
-    private final SetMultimap<Inet4Address, InetAddress> byIpv4 = HashMultimap.create();
-    private final Set<InetAddress> claimed = new HashSet<>();
     private final IsolatedSubnets isolation;
-    private final Map<InetAddress, Cidr> networks = new HashMap<>();
+
+    // Several containers may have one address, so these hold an element for each of them.
+    private final ListMultimap<Inet4Address, InetAddress> byIpv4 = ArrayListMultimap.create(16, 2);
+    private final Multiset<InetAddress> claimed = HashMultiset.create();
+    private final ListMultimap<InetAddress, Cidr> networks = ArrayListMultimap.create(16, 1);
+
     private EndpointTable indexed = EndpointTable.EMPTY;
 
     ContainerAddressIndex(Supplier<EndpointTable> endpoints, IsolatedSubnets isolation) {
@@ -61,33 +64,50 @@ final class ContainerAddressIndex {
         return !client.isAttached()
                 || !isClaimed(address)
                 || Iterables.any(
-                        client.subnets(), own -> Objects.equals(networks.get(own.address()), networks.get(address)));
+                        client.subnets(), own -> networkOf(own.address()).equals(networkOf(address)));
+    }
+
+    private Optional<Cidr> networkOf(InetAddress address) {
+        return Optional.ofNullable(Iterables.getLast(networks.get(address), null));
     }
 
     @SuppressWarnings("ReferenceEquality") // tables are large, and replaced when they change
     private void refresh() {
         EndpointTable now = endpoints.get();
         if (now != indexed) {
+            for (MacAddress mac : now.remote().changedSince(indexed.remote())) {
+                Optional.ofNullable(indexed.remote().get(mac)).ifPresent(it -> index(mac, it.addresses(), false));
+                Optional.ofNullable(now.remote().get(mac)).ifPresent(it -> index(mac, it.addresses(), true));
+            }
+            for (MacAddress mac : EndpointTable.localChanges(indexed.local(), now.local())) {
+                Optional.ofNullable(indexed.local().get(mac)).ifPresent(it -> index(mac, it.addresses(), false));
+                Optional.ofNullable(now.local().get(mac)).ifPresent(it -> index(mac, it.addresses(), true));
+            }
             indexed = now;
-            byIpv4.clear();
-            claimed.clear();
-            networks.clear();
-            now.local().forEach((mac, each) -> index(mac, each.addresses()));
-            now.remote().forEach((mac, each) -> index(mac, each.addresses()));
         }
     }
 
-    private void index(MacAddress mac, Set<InetAddress> addresses) {
-        isolation.networkOf(mac).ifPresent(network -> addresses.forEach(each -> networks.put(each, network)));
-        claimed.addAll(addresses);
+    /** Adds or removes the elements of one container. */
+    private void index(MacAddress mac, Set<InetAddress> addresses, boolean adds) {
+        Optional<Cidr> network = isolation.networkOf(mac);
         for (InetAddress each : addresses) {
+            change(claimed, each, adds);
+            network.ifPresent(it -> change(networks.get(each), it, adds));
             if (each instanceof Inet6Address && !each.isLinkLocalAddress()) {
                 Inet4Address ipv4 = Ipv6Range.ipv4Of(each);
-                byIpv4.put(ipv4, each);
+                change(byIpv4.get(ipv4), each, adds);
                 if (addresses.contains(ipv4)) {
-                    byIpv4.put(ipv4, ipv4);
+                    change(byIpv4.get(ipv4), ipv4, adds);
                 }
             }
+        }
+    }
+
+    private static <T> void change(Collection<T> elements, T element, boolean adds) {
+        if (adds) {
+            elements.add(element);
+        } else {
+            elements.remove(element);
         }
     }
 }

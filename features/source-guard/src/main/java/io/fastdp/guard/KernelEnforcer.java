@@ -9,6 +9,7 @@ import io.fastdp.guard.GuardStatus.State;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.ClusterAddresses;
 import io.fastdp.guard.owner.Owners;
+import io.fastdp.guard.owner.Reservation;
 import io.fastdp.guard.table.ClaimType;
 import io.fastdp.guard.table.GuardTable;
 import io.fastdp.guard.table.Hook;
@@ -21,9 +22,9 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +57,14 @@ final class KernelEnforcer implements Closeable {
     /** The ports that have a chain in the ingress table. */
     private Set<LinkIndex> hooked = Set.of();
 
+    private Map<LinkIndex, Hook.Ingress> hooks = Map.of();
+
+    /** The arguments of the last write. */
+    private GuardTable.Content content = new GuardTable.Content(Map.of(), ClusterAddresses.EMPTY, Reservation.NONE);
+
+    private Map<LinkIndex, String> ingressPorts = Map.of();
+    private boolean hasWritten;
+
     /** A table that is retried with backoff, because each failed attempt may make the kernel run modprobe. */
     private static final class Retried {
         private final GuardTable table;
@@ -67,7 +76,7 @@ final class KernelEnforcer implements Closeable {
         }
 
         /** Returns false if the backoff has not ended. */
-        boolean write(GuardTable.Content content, Set<? extends Hook> hooks) throws NetlinkException {
+        boolean write(GuardTable.Content content, Collection<? extends Hook> hooks) throws NetlinkException {
             if (failures > 0 && System.nanoTime() - retryAtNanos < 0) {
                 return false;
             }
@@ -95,32 +104,58 @@ final class KernelEnforcer implements Closeable {
     /**
      * Applies the owners. No port loses one hook before it has the other.
      *
-     * @param ingressPorts the names of the ports whose ingress hook sees all of their frames
+     * @param nextIngressPorts the names of the ports whose ingress hook sees all of their frames
      */
-    void write(PeerName self, Owners owners, Map<LinkIndex, String> ingressPorts) {
-        Set<LinkIndex> ports = owners.ports();
-        Set<PortAddress> permitted = new HashSet<>();
-        ports.forEach(port -> owners.permitted(port).forEach(address -> permitted.add(new PortAddress(port, address))));
-        var content = new GuardTable.Content(ports, permitted, owned(self, owners), owners.reservation());
-        Map<LinkIndex, String> eligible = Map.copyOf(Maps.filterKeys(ingressPorts, ports::contains));
-        Set<Hook> hooks = new HashSet<>();
-        eligible.forEach((port, name) -> hooks.add(new Hook.Ingress(
-                port,
-                name,
-                owners.permitted(port).stream().filter(Address::isMac).toList())));
+    void write(PeerName self, Owners owners, Map<LinkIndex, String> nextIngressPorts) {
+        var next = new GuardTable.Content(owners.permittedByPort(), owned(self, owners), owners.reservation());
+        boolean isCurrent = hasWritten
+                && bridge.failures + ingress.failures == 0
+                && next.equals(content)
+                && nextIngressPorts.equals(ingressPorts);
+        if (isCurrent) {
+            return;
+        }
+        hooks = hooksFor(next.permitted(), nextIngressPorts);
+        content = next;
+        ingressPorts = nextIngressPorts;
+        hasWritten = true;
 
-        writeBridge(content, Sets.intersection(hooked, eligible.keySet()));
+        writeBridge(Sets.intersection(hooked, hooks.keySet()));
         try {
-            if (ingress.write(content, hooks) && !hooked.equals(eligible.keySet())) {
-                hooked = eligible.keySet();
-                writeBridge(content, hooked);
+            if (ingress.write(content, hooks.values()) && !hooked.equals(hooks.keySet())) {
+                hooked = hooks.keySet();
+                writeBridge(hooked);
             }
         } catch (NetlinkException e) {
             LOG.debug("The source guard cannot use ingress hooks: {}", e.getMessage());
             hooked = Set.of();
-            writeBridge(content, hooked);
+            writeBridge(hooked);
             deleteStaleIngressTable();
         }
+    }
+
+    /** Reuses the hooks of the ports that have not changed since the last write. */
+    private Map<LinkIndex, Hook.Ingress> hooksFor(
+            Map<LinkIndex, Set<Address>> permitted, Map<LinkIndex, String> names) {
+        Map<LinkIndex, Hook.Ingress> next = Maps.newHashMapWithExpectedSize(names.size());
+        names.forEach((port, name) -> {
+            Set<Address> addresses = permitted.get(port);
+            Hook.Ingress known = hooks.get(port);
+            if (addresses == null) {
+                return;
+            }
+            next.put(
+                    port,
+                    known != null
+                                    && known.device().equals(name)
+                                    && addresses.equals(content.permitted().get(port))
+                            ? known
+                            : new Hook.Ingress(
+                                    port,
+                                    name,
+                                    addresses.stream().filter(Address::isMac).toList()));
+        });
+        return next;
     }
 
     /** Reuses the last result while nothing changes, so that an audit does not compare the addresses of all nodes. */
@@ -143,8 +178,10 @@ final class KernelEnforcer implements Closeable {
     }
 
     /** A node without containers has the hooks too, so that a kernel which refuses them is reported at once. */
-    private void writeBridge(GuardTable.Content content, Set<LinkIndex> covered) {
-        boolean needed = bridge.failures > 0 || covered.isEmpty() || !covered.containsAll(content.ports());
+    private void writeBridge(Set<LinkIndex> covered) {
+        boolean needed = bridge.failures > 0
+                || covered.isEmpty()
+                || !covered.containsAll(content.permitted().keySet());
         try {
             if (bridge.write(content, needed ? EnumSet.allOf(Hook.Bridge.class) : Set.of())) {
                 problems.resolve(CAUSE);
@@ -169,10 +206,13 @@ final class KernelEnforcer implements Closeable {
                 .toList();
         Map<ClaimType, Long> counts = new EnumMap<>(ClaimType.class);
         boolean repaired = false;
+        boolean hadWritten = hasWritten;
+        hasWritten = false; // A repair that fails leaves the table to the next write.
         for (GuardTable each : tables) {
             repaired |= each.repair();
             each.counts().forEach((type, count) -> counts.merge(type, count, Long::sum));
         }
+        hasWritten = hadWritten;
         if (repaired) {
             LOG.warn("Restored the source guard's nftables tables, which another program had changed");
         }

@@ -25,12 +25,52 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Keeps {@link Owners} in step with the containers' ports in the kernel. Not thread-safe; blocks on the kernel.
- *
- * @param bridge the Linux bridge; empty if the containers are attached to the datapath
- */
-record PortInventory(RouteNetlink route, Optional<LinkIndex> bridge, Owners owners, InstantSource clock) {
+/** Keeps {@link Owners} in step with the containers' ports in the kernel. Not thread-safe; blocks on the kernel. */
+final class PortInventory {
+    private final RouteNetlink route;
+    private final Optional<LinkIndex> bridge;
+    private final Owners owners;
+    private final InstantSource clock;
+    private final Map<LinkIndex, Regular> regular = new HashMap<>();
+
+    /** A container that had only the addresses that were allocated to it, while its port was permitted these. */
+    private record Regular(Attachment container, Set<Address> permitted) {}
+
+    /** @param bridge the Linux bridge; empty if the containers are attached to the datapath */
+    PortInventory(RouteNetlink route, Optional<LinkIndex> bridge, Owners owners, InstantSource clock) {
+        this.route = route;
+        this.bridge = bridge;
+        this.owners = owners;
+        this.clock = clock;
+    }
+
+    RouteNetlink route() {
+        return route;
+    }
+
+    /** Returns the containers that may have other addresses than their own allocated ones. Only those need a closer look. */
+    List<Attachment> irregular(List<Attachment> containers) {
+        return containers.stream().filter(each -> !isRegular(each)).toList();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // any change of the port's record replaces the set
+    private boolean isRegular(Attachment container) {
+        LinkIndex port = container.hostIndex();
+        if (!owners.isRecorded(port)) {
+            return false;
+        }
+        Set<Address> permitted = owners.permitted(port);
+        Regular known = regular.get(port);
+        if (known != null && known.permitted() == permitted && known.container() == container) {
+            return true;
+        }
+        boolean isRegular = owners.hasOnlyAllocations(port) && permitted.containsAll(addressesOf(container));
+        if (isRegular) {
+            regular.put(port, new Regular(container, permitted));
+        }
+        return isRegular;
+    }
+
     /**
      * Reads all ports. They include those that are on no bridge for the moment, and those whose containers a scan cannot
      * find.
@@ -83,6 +123,7 @@ record PortInventory(RouteNetlink route, Optional<LinkIndex> bridge, Owners owne
         removeIfDeleted(Sets.difference(
                 owners.ports(), containers.stream().map(Attachment::hostIndex).collect(Collectors.toSet())));
         Map<LinkIndex, Set<Address>> presumed = new HashMap<>();
+        regular.keySet().removeIf(port -> !owners.isRecorded(port));
         for (Attachment each : containers) {
             Optional<Link> unknown = owners.isRecorded(each.hostIndex())
                     ? Optional.empty()
@@ -97,7 +138,7 @@ record PortInventory(RouteNetlink route, Optional<LinkIndex> bridge, Owners owne
                 presumed.put(each.hostIndex(), adoption.presumed());
             }
         }
-        for (Attachment each : containers) {
+        for (Attachment each : irregular(containers)) {
             owners.observe(
                     each.hostIndex(),
                     addressesOf(each),

@@ -43,7 +43,7 @@ record SavedOwners(String bootId, List<PortAllocation> ports, List<byte[]> gossi
             out.writeInt(each.port().value());
             write(each.name().getBytes(UTF_8), out);
             out.writeLong(each.rank());
-            OwnerCodec.writeRanks(each.addresses().toMap(), out);
+            OwnerCodec.writeRanks(each.addresses(), out);
         }
         return Stream.concat(
                         Stream.of(out.toByteArray()),

@@ -36,6 +36,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.QdiscEvents;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.net.InetAddress;
@@ -146,8 +147,9 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         problems.watch(gossip.overflow());
         this.enforcer = configured == State.ON ? Optional.of(new KernelEnforcer(kernel, problems)) : Optional.empty();
         this.reporter = new ClaimReporter(problems, runtimeNames);
-        this.inventory = new PortInventory(RouteNetlink.open(kernel), linuxBridge, owners, InstantSource.system());
-        this.ingressPorts = new IngressPorts(inventory.route());
+        this.inventory =
+                new PortInventory(RouteNetlink.openForAudits(kernel), linuxBridge, owners, InstantSource.system());
+        this.ingressPorts = new IngressPorts(inventory.route(), QdiscEvents.open(kernel));
     }
 
     /**
@@ -256,8 +258,10 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     private Set<PortAddress> foreignAddresses() {
         Set<PortAddress> foreign = new HashSet<>();
         if (enforcer.isPresent()) {
-            containers.forEach(each -> PortInventory.addressesOf(each)
-                    .forEach(address -> foreign.add(new PortAddress(each.hostIndex(), address))));
+            inventory
+                    .irregular(containers)
+                    .forEach(each -> PortInventory.addressesOf(each)
+                            .forEach(address -> foreign.add(new PortAddress(each.hostIndex(), address))));
             foreign.removeIf(each -> owners.mayUse(each.port(), each.address()));
         }
         return foreign;
@@ -380,6 +384,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         synchronized (this) {
             channel = null;
             enforcer.ifPresent(KernelEnforcer::close);
+            ingressPorts.close();
             inventory.route().close();
         }
     }

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class ManagedTable implements Closeable {
     private final TableName name;
     private final TableChanges make;
+    private final OwnCommits ownCommits;
     private Protection protection;
     private @Nullable NetlinkKernel kernel;
     private @Nullable NftNetlink socket;
@@ -61,17 +62,18 @@ public final class ManagedTable implements Closeable {
 
     /** Opens a socket of its own when it first needs one. */
     public ManagedTable(NetlinkKernel kernel, AgentTable table, NftFamily family) {
-        this(table, family);
+        this(table, family, OwnCommits.of(kernel));
         this.kernel = kernel;
     }
 
     /** Uses the caller's socket, which {@link #close} leaves open. */
     public ManagedTable(NftNetlink socket, AgentTable table, NftFamily family) {
-        this(table, family);
+        this(table, family, new OwnCommits());
         this.socket = socket;
     }
 
-    private ManagedTable(AgentTable table, NftFamily family) {
+    private ManagedTable(AgentTable table, NftFamily family, OwnCommits ownCommits) {
+        this.ownCommits = ownCommits;
         this.name = table.in(family);
         this.make = new TableChanges(name);
         this.protection = table.protection();
@@ -84,7 +86,7 @@ public final class ManagedTable implements Closeable {
 
     /** Commits the differences from the last write. If that is not possible, reconciles the whole table. */
     public void write(TableContent wanted) throws NetlinkException {
-        if (!tryChange(wanted)) {
+        if (!wanted.equals(written) && !tryChange(wanted)) {
             reconcile(wanted);
         }
     }
@@ -171,10 +173,7 @@ public final class ManagedTable implements Closeable {
             }
         });
         changeElements(before, wanted, changes);
-        // Some kernels delete a chain with its device and others keep it, so only a dump shows which ones remain.
-        boolean onlyAdds = known != null && wanted.chains.entrySet().containsAll(before.chains.entrySet());
-        List<NftChain> restored = known == null ? SavedDeviceChains.restored(nft(), name) : List.of();
-        changeChains(onlyAdds ? List.of() : nft().chains(name), restored, before, wanted, changes);
+        changeChains(known == null, before, wanted, changes);
         for (NftSet set :
                 known == null ? nft().sets(name) : Sets.difference(before.sets.keySet(), wanted.sets.keySet())) {
             boolean endsWithItsRule = set.name().startsWith("__");
@@ -184,7 +183,7 @@ public final class ManagedTable implements Closeable {
             }
         }
         Sets.difference(before.counters, wanted.counters).forEach(counter -> changes.add(make.deleteCounter(counter)));
-        nft().commit(changes);
+        ownCommits.commit(nft(), changes);
         written = wanted;
     }
 
@@ -213,23 +212,30 @@ public final class ManagedTable implements Closeable {
             for (List<NftElement> batch : Lists.partition(step.elements(), step.batchSize())) {
                 changes.add(step.adds() ? make.addElements(step.set(), batch) : make.deleteElements(step.set(), batch));
                 if (batch.size() == step.batchSize()) {
-                    nft().commit(changes);
+                    ownCommits.commit(nft(), changes);
                     changes.clear();
                 }
             }
         }
     }
 
-    /** @param restored those of the found chains that have lost their device in a saved ruleset */
-    private void changeChains(
-            List<NftChain> found,
-            List<NftChain> restored,
-            TableContent before,
-            TableContent wanted,
-            List<NftChange> changes) {
-        Map<String, Chain> changed = new LinkedHashMap<>(wanted.chains);
-        before.chains.forEach(changed::remove);
-        fingerprints.keySet().removeIf(chain -> changed.containsKey(chain) || !wanted.chains.containsKey(chain));
+    private void changeChains(boolean isUnknown, TableContent before, TableContent wanted, List<NftChange> changes)
+            throws NetlinkException {
+        Map<String, Chain> changed = new LinkedHashMap<>();
+        wanted.chains.forEach((key, chain) -> {
+            if (!Objects.equals(chain, before.chains.get(key))) {
+                changed.put(key, chain);
+            }
+        });
+        List<String> outdated = before.chains.keySet().stream()
+                .filter(chain -> changed.containsKey(chain) || !wanted.chains.containsKey(chain))
+                .toList();
+        List<NftChain> restored = isUnknown ? SavedDeviceChains.restored(nft(), name) : List.of();
+        List<NftChain> found = isUnknown ? nft().chains(name) : remaining(outdated);
+        if (before.chains.isEmpty()) {
+            fingerprints.clear();
+        }
+        outdated.forEach(fingerprints::remove);
         Map<String, Chain> missing = new LinkedHashMap<>(changed);
         List<NftChange> deletions = new ArrayList<>();
         for (NftChain chain : found) {
@@ -248,23 +254,50 @@ public final class ManagedTable implements Closeable {
         changed.forEach((key, chain) -> rulesOf(chain).forEach(rule -> changes.add(make.appendRule(key, rule))));
     }
 
+    /** Some kernels delete a chain with its device and others keep it, so only the kernel knows which ones remain. */
+    private List<NftChain> remaining(List<String> chains) throws NetlinkException {
+        List<NftChain> found = new ArrayList<>();
+        for (String chain : chains) {
+            nft().chain(name, chain).ifPresent(found::add);
+        }
+        return found;
+    }
+
     private List<NftRule> rulesOf(Chain chain) {
         return savedChains != null && chain instanceof TableContent.OnDevice onDevice
                 ? savedChains.loadable(chain.rules(), onDevice.hook().layer == HookPriority.Layer.DEVICE_EGRESS)
                 : chain.rules();
     }
 
-    /** Whether the table is as it was last written. This costs one short request while no program changes any table. */
+    /** Whether the table is as it was last written. This costs one short request while no other program changes any table. */
     public boolean isIntact() throws NetlinkException {
         TableContent expected = written;
         if (expected == null || protection != Protection.AUDIT) {
             return expected != null;
         }
         int generation = nft().generation(); // read first, so that the next audit notices a change during this one
-        if (generation != auditedGeneration && !(hasRules(expected) && hasChains(expected) && hasElements(expected))) {
-            return false;
+        boolean isIntact = generation == auditedGeneration
+                || (ownCommits.explain(auditedGeneration, generation) && hasNewRules(expected))
+                || (hasRules(expected) && hasChains(expected) && hasElements(expected));
+        if (isIntact) {
+            auditedGeneration = generation;
         }
-        auditedGeneration = generation;
+        return isIntact;
+    }
+
+    /** Reads back the chains that were written since the last audit, so that a later one notices a replaced rule. */
+    private boolean hasNewRules(TableContent expected) throws NetlinkException {
+        for (String chain : List.copyOf(Sets.difference(expected.chains.keySet(), fingerprints.keySet()))) {
+            List<NftRule> rules = nft().rules(name, chain);
+            if (rules.size()
+                    != rulesOf(Objects.requireNonNull(expected.chains.get(chain)))
+                            .size()) {
+                return false;
+            }
+            if (!rules.isEmpty()) {
+                fingerprints.put(chain, fingerprint(rules));
+            }
+        }
         return true;
     }
 

@@ -2,6 +2,8 @@ package io.fastdp.firewall.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.TestNamespace;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -15,9 +17,12 @@ import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.testing.ForwardingTransport;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +87,43 @@ class ManagedTableKernelTest {
 
         assertThat(table.repair()).isFalse();
         assertThat(nft.generation()).isEqualTo(generation);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flush set TABLE ports", "flush chain TABLE input; add rule TABLE input accept"})
+    void foreignChangeBetweenOwnCommitsIsUndone(String change) throws IOException {
+        assertThat(table.repair()).isFalse();
+        table.write(withOtherRule(content(1, 2)));
+        assertThat(table.repair()).isFalse();
+        table.write(withOtherRule(content(1, 2, 3)));
+
+        run(change);
+        table.write(withOtherRule(content(1, 2, 3, 4)));
+
+        assertThat(table.repair()).isTrue();
+    }
+
+    @Test
+    void commitsOfTheAgentsTablesCostAnAuditOneRequest() throws IOException {
+        AtomicInteger requests = new AtomicInteger();
+        NetlinkKernel kernel = protocol -> new ForwardingTransport(host.kernel().open(protocol)) {
+            @Override
+            public void send(ByteBuffer datagram) throws NetlinkException {
+                requests.incrementAndGet();
+                super.send(datagram);
+            }
+        };
+        try (ManagedTable one = new ManagedTable(kernel, AgentTable.SECONDARY, NftFamily.INET);
+                ManagedTable other = new ManagedTable(kernel, AgentTable.REFLECTED, NftFamily.BRIDGE)) {
+            one.write(content(1));
+            assertThat(one.repair()).isFalse();
+            other.write(content(1));
+            one.write(content(1, 2));
+            requests.set(0);
+
+            assertThat(one.repair()).isFalse();
+            assertThat(requests).hasValue(1);
+        }
     }
 
     @Test
@@ -165,6 +207,12 @@ class ManagedTableKernelTest {
 
     private String run(String command) throws IOException {
         return host.run("nft", command.replace("TABLE", "inet fastdp-secondary"));
+    }
+
+    private static TableContent withOtherRule(TableContent content) {
+        return content.chain(
+                NftChain.at(NftHook.INPUT, 0, false, "input"),
+                List.of(NftRule.builder().drop()));
     }
 
     private static TableContent content(Integer... ports) {

@@ -156,6 +156,22 @@ public final class NftNetlink implements Closeable {
         return chains(table, any -> true);
     }
 
+    /** One chain of a table, without the cost of listing all chains of its family. */
+    public Optional<NftChain> chain(TableName table, String name) throws NetlinkException {
+        String operation = "get chain " + name + " of table " + table;
+        AttributeWriter query = NftCodec.ofFamily(table.family().number())
+                .string(Nft.NFTA_CHAIN_TABLE, table.name())
+                .string(Nft.NFTA_CHAIN_NAME, name);
+        List<NetlinkMessage> replies = NetlinkCalls.ifPresent(
+                        () -> socket.query(operation, get(Nft.NFT_MSG_GETCHAIN, query.toByteBuffer())), Errno.ENOENT)
+                .orElse(List.of());
+        return NetlinkCalls.decoding(
+                operation,
+                () -> replies.stream()
+                        .findFirst()
+                        .map(reply -> NftCodec.readChain(reply.payload()).chain()));
+    }
+
     /** The base chains of a table that are attached to this device, and to no other. */
     public List<NftChain> chainsOn(TableName table, String device) throws NetlinkException {
         return chains(table, each -> each.device().equals(device));
@@ -182,6 +198,20 @@ public final class NftNetlink implements Closeable {
                 .forEach(read -> rules.computeIfAbsent(read.chain(), chain -> new ArrayList<>())
                         .add(read.rule()));
         return rules;
+    }
+
+    /** The rules of one chain, in their order. */
+    public List<NftRule> rules(TableName table, String chain) throws NetlinkException {
+        AttributeWriter ofChain = NftCodec.ofFamily(table.family().number())
+                .string(Nft.NFTA_RULE_TABLE, table.name())
+                .string(Nft.NFTA_RULE_CHAIN, chain);
+        return read(
+                "list the rules of chain " + chain + " of table " + table,
+                Nft.NFT_MSG_GETRULE,
+                ofChain,
+                each -> NftCodec.readWholeRule(table.name(), each)
+                        .filter(read -> read.chain().equals(chain))
+                        .map(PlacedRule::rule));
     }
 
     /**

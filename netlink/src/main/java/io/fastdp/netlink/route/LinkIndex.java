@@ -21,6 +21,17 @@ public record LinkIndex(int value) implements Comparable<LinkIndex> {
         return Integer.compare(value, other.value);
     }
 
+    /** The generated methods call method handles, which are slow in a JVM that uses only its quick compiler. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof LinkIndex that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return value;
+    }
+
     @Override
     public String toString() {
         return Integer.toString(value);

@@ -38,6 +38,10 @@ final class LinkReader {
         return new FixedHeader(payload, IFINFOMSG, "ifinfomsg").u8(0);
     }
 
+    static LinkIndex index(ByteBuffer payload) {
+        return new FixedHeader(payload, IFINFOMSG, "ifinfomsg").index(4);
+    }
+
     static Link read(ByteBuffer payload) {
         FixedHeader fixed = new FixedHeader(payload, IFINFOMSG, "ifinfomsg");
         return new LinkReader(fixed.u8(0) == AF_BRIDGE).read(fixed);

@@ -47,6 +47,12 @@ final class LinkWriter {
         return header(AF_UNSPEC, link, 0, 0);
     }
 
+    static AttributeWriter byIndexIn(int namespaceId, LinkIndex link) {
+        return byIndex(link)
+                .u32(Rtnetlink.IFLA_TARGET_NETNSID, namespaceId)
+                .u32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+    }
+
     static AttributeWriter byName(String name) {
         return header(AF_UNSPEC, LinkIndex.NONE, 0, 0).string(IFLA_IFNAME, name);
     }

@@ -25,13 +25,19 @@ import java.util.Optional;
  */
 public final class Links {
     private final TableSocket socket;
+    private final Optional<LinkMirror> mirror;
 
-    Links(TableSocket socket) {
+    Links(TableSocket socket, Optional<LinkMirror> mirror) {
         this.socket = socket;
+        this.mirror = mirror;
     }
 
     public List<Link> list() throws NetlinkException {
-        return socket.dump(query("list links"), LinkWriter.list());
+        return list(Optional.empty(), () -> socket.dump(query("list links"), LinkWriter.list()));
+    }
+
+    private List<Link> list(Optional<String> kind, NetlinkCalls.Call<List<Link>> dump) throws NetlinkException {
+        return mirror.isPresent() ? mirror.get().list(kind, this, dump) : dump.run();
     }
 
     /** All links, each with its counts of lost incoming frames. */
@@ -44,9 +50,11 @@ public final class Links {
     /** The links of one kind, such as {@code veth}. This is cheaper than {@link #list} if there are many others. */
     public List<Link> ofKind(String kind) throws NetlinkException {
         // The kernel ignores the filter before Linux 4.6, and if the kind's module is not loaded.
-        return socket.dump(query("list links of kind " + kind), LinkWriter.listOfKind(kind)).stream()
-                .filter(link -> link.isOfKind(kind))
-                .toList();
+        return list(
+                Optional.of(kind),
+                () -> socket.dump(query("list links of kind " + kind), LinkWriter.listOfKind(kind)).stream()
+                        .filter(link -> link.isOfKind(kind))
+                        .toList());
     }
 
     /** The ports of a bridge, or of a datapath. */
@@ -73,6 +81,17 @@ public final class Links {
     /** Empty if there is no link with that index. */
     public Optional<Link> get(LinkIndex index) throws NetlinkException {
         return get(query("get link " + index), LinkWriter.byIndex(index));
+    }
+
+    /**
+     * Returns a link of another network namespace; empty if either is gone. Kernels before 4.15 ignore the namespace.
+     *
+     * @param namespaceId as in {@link LinkDetails#peerNamespaceId}
+     */
+    public Optional<Link> inNamespace(int namespaceId, LinkIndex index) throws NetlinkException {
+        var query = query("get link " + index + " in network namespace " + namespaceId);
+        return NetlinkCalls.ifPresent(() -> get(query, LinkWriter.byIndexIn(namespaceId, index)), Errno.EINVAL)
+                .flatMap(found -> found);
     }
 
     private <T> Optional<T> get(TableSocket.Query<T> query, AttributeWriter body) throws NetlinkException {

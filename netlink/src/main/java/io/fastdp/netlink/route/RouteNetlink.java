@@ -1,10 +1,12 @@
 package io.fastdp.netlink.route;
 
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.TableSocket;
 import java.io.Closeable;
+import java.util.Optional;
 
 /**
  * The rtnetlink client, which gives access to links, addresses, routes and neighbours over one socket. Thread-safe:
@@ -14,6 +16,7 @@ import java.io.Closeable;
  */
 public final class RouteNetlink implements Closeable {
     private final TableSocket socket;
+    private final Optional<LinkMirror> mirror;
     private final Links links;
     private final Addresses addresses;
     private final Routes routes;
@@ -21,9 +24,10 @@ public final class RouteNetlink implements Closeable {
     private final FdbEntries fdb;
     private final NamespaceIds namespaceIds;
 
-    private RouteNetlink(TableSocket socket) {
+    private RouteNetlink(TableSocket socket, Optional<LinkMirror> mirror) {
         this.socket = socket;
-        this.links = new Links(socket);
+        this.mirror = mirror;
+        this.links = new Links(socket, mirror);
         this.addresses = new Addresses(socket);
         this.routes = new Routes(socket);
         this.neighbours = new Neighbours(socket);
@@ -32,7 +36,17 @@ public final class RouteNetlink implements Closeable {
     }
 
     public static RouteNetlink open(NetlinkKernel kernel) throws NetlinkException {
-        return new RouteNetlink(TableSocket.open(kernel, NetlinkProtocol.ROUTE));
+        return new RouteNetlink(TableSocket.open(kernel, NetlinkProtocol.ROUTE), Optional.empty());
+    }
+
+    /**
+     * Opens a client for a caller that lists the links periodically. With a second socket, it follows the kernel's
+     * notifications, so that {@link Links#list} and {@link Links#ofKind} read only what has changed in a long list.
+     */
+    public static RouteNetlink openForAudits(NetlinkKernel kernel) throws NetlinkException {
+        TableSocket socket = TableSocket.open(kernel, NetlinkProtocol.ROUTE);
+        return NetlinkCalls.closingOnFailure(
+                socket::close, () -> new RouteNetlink(socket, Optional.of(new LinkMirror(kernel))));
     }
 
     public Links links() {
@@ -79,5 +93,6 @@ public final class RouteNetlink implements Closeable {
     @Override
     public void close() {
         socket.close();
+        mirror.ifPresent(LinkMirror::close);
     }
 }

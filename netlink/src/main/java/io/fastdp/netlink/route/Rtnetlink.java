@@ -42,6 +42,7 @@ final class Rtnetlink {
     static final int IFLA_IFALIAS = 20;
     static final int IFLA_STATS64 = 23;
     static final int IFLA_NET_NS_FD = 28;
+    static final int IFLA_TARGET_NETNSID = 46;
     static final int IFLA_EXT_MASK = 29;
     static final int IFLA_LINK_NETNSID = 37;
     static final int IFLA_INFO_KIND = 1;

@@ -4,6 +4,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import io.fastdp.guard.owner.Address;
+import io.fastdp.guard.owner.RankedAddresses;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.ProtocolException;
 import java.io.ByteArrayOutputStream;
@@ -73,11 +74,19 @@ public final class OwnerCodec {
     /** Writes a list of addresses with their ranks. */
     public static void writeRanks(Map<Address, Long> ranks, ByteArrayDataOutput out) {
         out.writeInt(ranks.size());
-        ranks.forEach((address, rank) -> {
-            out.writeByte(address.kind().length());
-            out.write(address.octets());
-            out.writeLong(rank);
-        });
+        ranks.forEach((address, rank) -> writeRank(address, rank, out));
+    }
+
+    /** The same without a copy. */
+    public static void writeRanks(RankedAddresses ranks, ByteArrayDataOutput out) {
+        out.writeInt(ranks.size());
+        ranks.forEach((address, rank) -> writeRank(address, rank, out));
+    }
+
+    private static void writeRank(Address address, long rank, ByteArrayDataOutput out) {
+        out.writeByte(address.kind().length());
+        out.write(address.octets());
+        out.writeLong(rank);
     }
 
     /**

@@ -3,7 +3,9 @@ package io.fastdp.guard.owner;
 import static io.fastdp.guard.owner.RankedAddresses.ABSENT;
 import static io.fastdp.guard.owner.RankedAddresses.isAllocated;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.fastdp.netlink.route.LinkIndex;
@@ -33,6 +35,11 @@ public final class Owners {
     /** The ports to guard, each with the id of its container's network namespace. They need not have an allocation. */
     private final Map<LinkIndex, OptionalInt> ports = new HashMap<>();
 
+    private final ListMultimap<Integer, LinkIndex> portsByNamespace = ArrayListMultimap.create(16, 1);
+
+    /** The ports whose allocations have each address. */
+    private final ListMultimap<Address, LinkIndex> holders = ArrayListMultimap.create(16, 1);
+
     /** Caches the results of {@link ClusterAddresses#rankOf}, whose cost grows with the number of nodes. */
     private final Map<Address, Long> remoteRanks = new HashMap<>();
 
@@ -41,8 +48,13 @@ public final class Owners {
     private Reservation reservation = Reservation.NONE;
     private long lastRank;
 
-    /** The result of {@link #local()}; null after a change. */
-    private @Nullable RankedAddresses local;
+    private RankedAddresses local = RankedAddresses.EMPTY;
+
+    /** The addresses whose rank in {@link #local} is out of date. */
+    private final Set<Address> outdated = new HashSet<>();
+
+    /** The result of {@link #permittedByPort}; null after a change. */
+    private @Nullable Map<LinkIndex, Set<Address>> allPermitted;
 
     /** Caches the results of {@link #permitted}, so that a change costs only the ports that it concerns. */
     private final Map<LinkIndex, ImmutableSet<Address>> permitted = new HashMap<>();
@@ -61,7 +73,7 @@ public final class Owners {
     }
 
     public Set<LinkIndex> ports() {
-        return Set.copyOf(ports.keySet());
+        return permittedByPort().keySet();
     }
 
     /** The addresses of the other nodes. The same object is returned until they change. */
@@ -71,12 +83,13 @@ public final class Owners {
 
     /** The addresses of this node, for the other nodes. */
     public RankedAddresses local() {
-        if (local == null) {
-            Map<Address, Long> all = bridge.toMap();
-            for (PortAllocation each : allocations.values()) {
-                each.addresses().forEach((address, rank) -> all.merge(address, rank, Math::max));
-            }
-            local = RankedAddresses.EMPTY.with(all);
+        if (!outdated.isEmpty()) {
+            local = local.with(Maps.asMap(
+                    outdated,
+                    address -> holders.get(address).stream()
+                            .mapToLong(port -> held(port).rankOf(address))
+                            .reduce(bridge.rankOf(address), Math::max)));
+            outdated.clear();
         }
         return local;
     }
@@ -101,9 +114,9 @@ public final class Owners {
     }
 
     public void setBridge(Collection<Address> addresses) {
-        bridge = RankedAddresses.of(addresses, RankedAddresses.UNDATED);
-        permitted.clear();
-        local = null;
+        RankedAddresses next = RankedAddresses.of(addresses, RankedAddresses.UNDATED);
+        next.changesSince(bridge).keySet().forEach(this::onLocalRankChanged);
+        bridge = next;
     }
 
     /** Guards a port. An allocation under another name is that of an earlier device with the same index. */
@@ -114,17 +127,23 @@ public final class Owners {
         }
         if (!namespace.equals(ports.get(port))) {
             forgetContainerOf(port);
-            ports.put(port, namespace);
+            leaveNamespace(port, ports.put(port, namespace));
+            namespace.ifPresent(id -> portsByNamespace.put(id, port));
             forgetContainerOf(port);
         }
     }
 
     /** Forgets a port whose device was deleted. */
     public void removePort(LinkIndex port) {
-        permitted.clear();
-        ports.remove(port);
+        hold(port, RankedAddresses.EMPTY);
+        leaveNamespace(port, ports.remove(port));
         allocations.remove(port);
-        local = null;
+    }
+
+    private void leaveNamespace(LinkIndex port, @Nullable OptionalInt namespace) {
+        if (namespace != null) {
+            namespace.ifPresent(id -> portsByNamespace.remove(id, port));
+        }
     }
 
     /** Whether an address was allocated to a port, even if another container owns it now. */
@@ -198,6 +217,11 @@ public final class Owners {
         return held(port).filter((address, rank) -> rank >= rankOf(address));
     }
 
+    /** Whether a port has a record in which all addresses are allocated, rather than found on its interface. */
+    public boolean hasOnlyAllocations(LinkIndex port) {
+        return isRecorded(port) && held(port).allocated().equals(held(port));
+    }
+
     /** Whether an address has no owner and is not reserved, or belongs to the container behind this port. */
     public boolean mayUse(LinkIndex port, Address address) {
         long rank = rankOf(address);
@@ -214,6 +238,14 @@ public final class Owners {
         return permitted.computeIfAbsent(port, this::findPermitted);
     }
 
+    /** Returns {@link #permitted} of all ports. The map and each set stay the same objects until they may have changed. */
+    public Map<LinkIndex, Set<Address>> permittedByPort() {
+        if (allPermitted == null) {
+            allPermitted = Maps.toMap(ports.keySet(), this::permitted);
+        }
+        return allPermitted;
+    }
+
     private ImmutableSet<Address> findPermitted(LinkIndex port) {
         Set<Address> all = new HashSet<>();
         ownedBy(port).forEach((address, rank) -> all.addAll(address.withLinkLocal()));
@@ -225,19 +257,26 @@ public final class Owners {
     /** The other ports of a port's container. */
     private Stream<LinkIndex> siblingsOf(LinkIndex port) {
         OptionalInt namespace = ports.getOrDefault(port, OptionalInt.empty());
-        return ports.keySet().stream()
-                .filter(other -> namespace.isPresent() && namespace.equals(ports.get(other)) && !other.equals(port));
+        return namespace.isPresent()
+                ? portsByNamespace.get(namespace.getAsInt()).stream().filter(other -> !other.equals(port))
+                : Stream.empty();
     }
 
     private void forgetContainerOf(LinkIndex port) {
+        allPermitted = null;
         permitted.remove(port);
         siblingsOf(port).forEach(permitted::remove);
     }
 
     private void onRankChanged(Address address) {
-        if (!permitted.isEmpty() && local().contains(address)) {
-            permitted.clear();
+        if (holders.containsKey(address)) {
+            holders.get(address).forEach(this::forgetContainerOf);
         }
+    }
+
+    private void onLocalRankChanged(Address address) {
+        outdated.add(address);
+        onRankChanged(address);
     }
 
     /** Whether a container or bridge on another node owns an address. */
@@ -261,14 +300,20 @@ public final class Owners {
         ports.putIfAbsent(allocation.port(), OptionalInt.empty());
         lastRank = Math.max(lastRank, allocation.rank());
         if (!allocation.equals(allocations.get(allocation.port()))) {
-            allocation
-                    .addresses()
-                    .changesSince(held(allocation.port()))
-                    .keySet()
-                    .forEach(this::onRankChanged);
-            forgetContainerOf(allocation.port());
+            hold(allocation.port(), allocation.addresses());
             allocations.put(allocation.port(), allocation);
-            local = null;
         }
+    }
+
+    /** Updates the index and the caches, before a port's allocation is replaced by one with these addresses. */
+    private void hold(LinkIndex port, RankedAddresses next) {
+        next.changesSince(held(port)).forEach((address, rank) -> {
+            holders.remove(address, port);
+            if (rank != ABSENT) {
+                holders.put(address, port);
+            }
+            onLocalRankChanged(address);
+        });
+        forgetContainerOf(port);
     }
 }

@@ -1,12 +1,12 @@
 package io.fastdp.guard.owner;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import java.nio.LongBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -59,13 +59,21 @@ public final class RankedAddresses {
         if (changes.isEmpty()) {
             return this;
         }
-        NavigableMap<Address, Long> all = toMap();
-        all.putAll(changes);
-        all.values().removeIf(rank -> rank == ABSENT);
-        LongBuffer packed = LongBuffer.allocate(STRIDE * all.size());
-        all.forEach(
-                (address, rank) -> packed.put(address.high()).put(address.low()).put(rank));
-        return new RankedAddresses(packed.array());
+        LongBuffer packed = LongBuffer.allocate(entries.length + STRIDE * changes.size());
+        int copied = 0;
+        for (Map.Entry<Address, Long> change : new TreeMap<>(changes).entrySet()) {
+            Address address = change.getKey();
+            int found = search(address);
+            int at = STRIDE * (found < 0 ? ~found : found);
+            packed.put(entries, copied, at - copied);
+            copied = found < 0 ? at : at + STRIDE;
+            if (change.getValue() != ABSENT) {
+                packed.put(address.high()).put(address.low()).put(change.getValue());
+            }
+        }
+        packed.put(entries, copied, entries.length - copied);
+        return new RankedAddresses(
+                packed.hasRemaining() ? Arrays.copyOf(packed.array(), packed.position()) : packed.array());
     }
 
     /** Returns the entries that match. */
@@ -90,28 +98,51 @@ public final class RankedAddresses {
             return Map.of();
         }
         Map<Address, Long> changes = new HashMap<>();
-        forEach((address, rank) -> {
-            if (before.rankOf(address) != rank) {
-                changes.put(address, rank);
+        int at = 0;
+        int old = 0;
+        while (at < entries.length || old < before.entries.length) {
+            int common = Arrays.mismatch(entries, at, entries.length, before.entries, old, before.entries.length);
+            if (common < 0) {
+                break;
             }
-        });
-        before.forEach((address, rank) -> {
-            if (!contains(address)) {
-                changes.put(address, ABSENT);
+            at += common - common % STRIDE;
+            old += common - common % STRIDE;
+            int order;
+            if (at == entries.length || old == before.entries.length) {
+                order = at == entries.length ? 1 : -1;
+            } else {
+                order = addressAt(at).compareTo(before.addressAt(old));
             }
-        });
+            if (order > 0) {
+                changes.put(before.addressAt(old), ABSENT);
+            } else {
+                changes.put(addressAt(at), entries[at + 2]);
+                at += STRIDE;
+            }
+            old += order < 0 ? 0 : STRIDE;
+        }
         return changes;
+    }
+
+    private Address addressAt(int at) {
+        return new Address(entries[at], entries[at + 1]);
     }
 
     /** Returns the rank of an address, or {@link #ABSENT}. */
     public long rankOf(Address address) {
+        int found = search(address);
+        return found < 0 ? ABSENT : entries[STRIDE * found + 2];
+    }
+
+    /** Returns the number of an address's entry, or else the complement of the number that it would get. */
+    private int search(Address address) {
         int first = 0;
         int last = size() - 1;
         while (first <= last) {
             int middle = (first + last) >>> 1;
             int order = address.compareTo(entries[STRIDE * middle], entries[STRIDE * middle + 1]);
             if (order == 0) {
-                return entries[STRIDE * middle + 2];
+                return middle;
             }
             if (order < 0) {
                 last = middle - 1;
@@ -119,7 +150,7 @@ public final class RankedAddresses {
                 first = middle + 1;
             }
         }
-        return ABSENT;
+        return ~first;
     }
 
     public boolean contains(Address address) {
@@ -132,15 +163,15 @@ public final class RankedAddresses {
 
     public void forEach(BiConsumer<Address, Long> action) {
         for (int at = 0; at < entries.length; at += STRIDE) {
-            action.accept(new Address(entries[at], entries[at + 1]), entries[at + 2]);
+            action.accept(addressAt(at), entries[at + 2]);
         }
     }
 
-    /** Returns a mutable copy. */
-    public NavigableMap<Address, Long> toMap() {
-        NavigableMap<Address, Long> all = new TreeMap<>();
+    /** Returns a copy that iterates in the order of the addresses. */
+    public ImmutableMap<Address, Long> toMap() {
+        ImmutableMap.Builder<Address, Long> all = ImmutableMap.builderWithExpectedSize(size());
         forEach(all::put);
-        return all;
+        return all.buildOrThrow();
     }
 
     public Set<Address> addresses() {

@@ -21,9 +21,11 @@ import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.Closeable;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -42,12 +44,47 @@ public final class GuardTable implements Closeable {
     /**
      * The content of the sets. Immutable.
      *
-     * @param ports the ports whose frames are checked
-     * @param permitted the owned addresses that those ports may use
+     * @param permitted the ports whose frames are checked, each with the owned addresses that it may use
      * @param owned the addresses of all nodes, including this one
      */
-    public record Content(
-            Set<LinkIndex> ports, Set<PortAddress> permitted, ClusterAddresses owned, Reservation reservation) {}
+    public record Content(Map<LinkIndex, Set<Address>> permitted, ClusterAddresses owned, Reservation reservation) {}
+
+    /** The permitted addresses of one kind. Only the ports whose sets differ are encoded. */
+    private record Permitted(Map<LinkIndex, Set<Address>> byPort, Kind kind) implements SetContent {
+        @Override
+        public Stream<NftElement> elements() {
+            return byPort.keySet().stream().flatMap(port -> encode(port, Set.of()));
+        }
+
+        @Override
+        public Difference since(SetContent before) {
+            if (!(before instanceof Permitted old)) {
+                return SetContent.super.since(before);
+            }
+            List<NftElement> added = new ArrayList<>();
+            List<NftElement> deleted = new ArrayList<>();
+            int common = 0;
+            for (Map.Entry<LinkIndex, Set<Address>> each : byPort.entrySet()) {
+                Set<Address> earlier = old.byPort.get(each.getKey());
+                common += earlier == null ? 0 : 1;
+                if (!Objects.equals(each.getValue(), earlier)) {
+                    encode(each.getKey(), earlier == null ? Set.of() : earlier).forEach(added::add);
+                    old.encode(each.getKey(), each.getValue()).forEach(deleted::add);
+                }
+            }
+            if (common < old.byPort.size()) {
+                Sets.difference(old.byPort.keySet(), byPort.keySet())
+                        .forEach(port -> old.encode(port, Set.of()).forEach(deleted::add));
+            }
+            return new Difference(added, deleted);
+        }
+
+        private Stream<NftElement> encode(LinkIndex port, Set<Address> except) {
+            return byPort.getOrDefault(port, Set.of()).stream()
+                    .filter(each -> each.kind() == kind && !except.contains(each))
+                    .map(each -> NftElement.of(new PortAddress(port, each).key()));
+        }
+    }
 
     /** The owned addresses of one kind. */
     private record Owned(ClusterAddresses all, Kind kind) implements SetContent {
@@ -98,7 +135,7 @@ public final class GuardTable implements Closeable {
     }
 
     /** Applies the changes since the last call. The first call, and the one after a failure, reconcile the whole table. */
-    public void write(Content wanted, Set<? extends Hook> hooks) throws NetlinkException {
+    public void write(Content wanted, Collection<? extends Hook> hooks) throws NetlinkException {
         if (!wanted.reservation().equals(reservation)) {
             reservation = wanted.reservation();
             shared = GuardRules.shared(reservation);
@@ -106,12 +143,10 @@ public final class GuardTable implements Closeable {
         TableContent content = shared.copy();
         // In this order, no owner is refused between two transactions.
         for (Kind kind : Kind.values()) {
-            Set<PortAddress> permitted =
-                    Sets.filter(wanted.permitted(), each -> each.address().kind() == kind);
-            content.fill(GuardRules.permitted(kind), SetContent.of(permitted, PortAddress::key));
+            content.fill(GuardRules.permitted(kind), new Permitted(wanted.permitted(), kind));
             content.fill(GuardRules.owned(kind), new Owned(wanted.owned(), kind));
         }
-        content.fill(PORTS, SetContent.of(wanted.ports(), FieldValue::link));
+        content.fill(PORTS, SetContent.of(wanted.permitted().keySet(), FieldValue::link));
         hooks.forEach(content::chain);
         table.write(content);
     }

@@ -39,10 +39,9 @@ public sealed interface Hook extends TableContent.Chain {
      *
      * @param macs the MAC addresses that the port owns
      */
-    record Ingress(LinkIndex port, String device, List<Address> macs) implements Hook, TableContent.OnDevice {
-        @Override
-        public String chainName() {
-            return device + "-" + port.value();
+    record Ingress(String chainName, String device, List<Address> macs) implements Hook, TableContent.OnDevice {
+        public Ingress(LinkIndex port, String device, List<Address> macs) {
+            this(device + "-" + port.value(), device, macs);
         }
 
         @Override

@@ -125,10 +125,24 @@ class OwnersTest {
             Owners fresh = new Owners(cached.allocations());
             fresh.setRemote(cached.remote());
             namespaces.forEach((each, namespace) -> fresh.putPort(each, "port", namespace));
+            assertThat(cached.local()).as("step %d", step).isEqualTo(fresh.local());
+            assertThat(cached.permittedByPort()).as("step %d", step).containsAllEntriesOf(fresh.permittedByPort());
             for (LinkIndex each : cached.ports()) {
                 assertThat(cached.permitted(each)).as("step %d", step).isEqualTo(fresh.permitted(each));
             }
         }
+    }
+
+    @Test
+    void aNewOrRemovedPortLeavesTheSetsOfOthersUntouched() {
+        Set<Address> before = owners.permitted(ONE);
+
+        owners.allocate(TWO, "two", List.of(MAC), 2000);
+        owners.removePort(TWO);
+
+        assertThat(owners.permittedByPort()).containsOnlyKeys(ONE);
+        assertThat(owners.permitted(ONE)).isSameAs(before);
+        assertThat(owners.local().addresses()).containsExactly(IP);
     }
 
     private void remote(RankedAddresses addresses) {

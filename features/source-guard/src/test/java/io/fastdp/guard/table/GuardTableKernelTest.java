@@ -109,8 +109,7 @@ class GuardTableKernelTest {
                 Map.of(new LinkIndex(7), List.of(Cidr.parse("10.47.0.8/29"))),
                 Optional.of(new Ipv6Range(IpPrefix.parse("fd00::/96"), false, true)));
 
-        table.write(
-                new GuardTable.Content(Set.of(), Set.of(), plain.owned(), reservation), Set.of(Hook.Bridge.PREROUTING));
+        table.write(new GuardTable.Content(Map.of(), plain.owned(), reservation), Set.of(Hook.Bridge.PREROUTING));
         assertThat(nft.rules(NAME).keySet())
                 .filteredOn(chain -> chain.startsWith("reserved-"))
                 .hasSize(5);
@@ -118,6 +117,24 @@ class GuardTableKernelTest {
 
         table.write(plain, Set.of(Hook.Bridge.PREROUTING));
         assertThat(nft.rules(NAME).keySet()).noneMatch(chain -> chain.startsWith("reserved-"));
+    }
+
+    @Test
+    void permittedAddressesFollowNewChangedAndRemovedPorts() throws IOException {
+        LinkIndex one = new LinkIndex(7);
+        LinkIndex other = new LinkIndex(8);
+        for (Map<LinkIndex, Set<Address>> permitted : List.of(
+                Map.of(one, range(0, 2).addresses()),
+                Map.of(one, range(1, 3).addresses(), other, range(3, 4).addresses()),
+                Map.of(other, range(3, 4).addresses()))) {
+            table.write(new GuardTable.Content(permitted, ClusterAddresses.EMPTY, Reservation.NONE), Set.of());
+
+            assertThat(nft.elements(NAME, GuardRules.permitted(Address.Kind.IPV4)))
+                    .map(each -> PortAddress.of(each.first(), Address.Kind.IPV4))
+                    .containsExactlyInAnyOrderElementsOf(permitted.entrySet().stream()
+                            .flatMap(port -> port.getValue().stream().map(each -> new PortAddress(port.getKey(), each)))
+                            .toList());
+        }
     }
 
     private List<Address> owned() throws IOException {
@@ -136,8 +153,7 @@ class GuardTableKernelTest {
 
     private static GuardTable.Content content(RankedAddresses one, RankedAddresses other) {
         return new GuardTable.Content(
-                Set.of(),
-                Set.of(),
+                Map.of(),
                 ClusterAddresses.EMPTY.with(PeerName.of(1), one).with(PeerName.of(2), other),
                 Reservation.NONE);
     }
