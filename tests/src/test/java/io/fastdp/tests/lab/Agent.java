@@ -300,6 +300,13 @@ public final class Agent {
         return process.pid();
     }
 
+    /** The CPU time of all its threads so far, including their time in the kernel. */
+    public Duration cpuTime() {
+        return ProcessHandle.of(pid())
+                .flatMap(handle -> handle.info().totalCpuDuration())
+                .orElseThrow();
+    }
+
     /** Returns the resource usage of any process. */
     public static ResourceUsage resourceUsage(long pid) {
         Path proc = Path.of("/proc", String.valueOf(pid));

@@ -55,7 +55,8 @@ public final class LeanAddressClient implements AutoCloseable {
         }
     }
 
-    private String request(String method, String path, int expected) throws IOException {
+    /** Sends any other request whose response has this status and at most 16 KiB, and returns its body. */
+    public String request(String method, String path, int expected) throws IOException {
         SocketChannel channel = connection.isPresent() ? connection.get() : connect();
         connection = Optional.of(channel);
         String head = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n"

@@ -27,6 +27,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures DNS among ten agents, and the delay that the plugin adds to Docker. */
 @OnKernel(LabKernel.ANY)
@@ -74,23 +76,61 @@ class DockerBench {
             socket.connect(InetAddress.getLoopbackAddress(), 53);
             socket.setSoTimeout((int) Lab.COMMAND_LIMIT.toMillis());
             for (int each = 0; each < CONTAINERS; each++) {
-                byte[] name = ("c" + each).getBytes(StandardCharsets.US_ASCII);
-                byte[] query = Bytes.concat(
-                        HexFormat.of().parseHex("000101000001000000000000"),
-                        new byte[] {(byte) name.length},
-                        name,
-                        new byte[] {0, 0, 1, 0, 1});
-                DatagramPacket answer = new DatagramPacket(new byte[512], 512);
                 long start = System.nanoTime();
-                socket.send(new DatagramPacket(query, query.length));
-                socket.receive(answer);
+                byte[] answer = ask(socket, "c" + each);
                 millis[each] = (System.nanoTime() - start) / 1e6;
-                assertThat(Arrays.copyOf(answer.getData(), answer.getLength()))
-                        .endsWith(10, 32, each / 256, each % 256);
+                assertThat(answer).endsWith(10, 32, each / 256, each % 256);
             }
         }
         Arrays.sort(millis);
         return millis;
+    }
+
+    /** Returns the response to a query for the IPv4 addresses of a short name. */
+    static byte[] ask(DatagramSocket socket, String label) throws IOException {
+        byte[] name = label.getBytes(StandardCharsets.US_ASCII);
+        byte[] query = Bytes.concat(
+                HexFormat.of().parseHex("000101000001000000000000"), new byte[] {(byte) name.length}, name, new byte[] {
+                    0, 0, 1, 0, 1
+                });
+        DatagramPacket answer = new DatagramPacket(new byte[512], 512);
+        socket.send(new DatagramPacket(query, query.length));
+        socket.receive(answer);
+        return Arrays.copyOf(answer.getData(), answer.getLength());
+    }
+
+    /** Each container starts as soon as the one before it has released its address. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--flows", "--flows=false"})
+    void runOfShortContainers(String flag) throws IOException {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            DockerNode host = new DockerNode(node, List.of(node), flag);
+            host.agent().awaitReady();
+            host.docker(DockerNode.CREATE_NETWORK + "--subnet 10.32.0.0/12 lab");
+            double[] ratios = new double[7];
+            for (int round = 0; round < ratios.length; round++) {
+                ratios[round] = timeOfRuns(host, "lab") / timeOfRuns(host, "bridge");
+            }
+            Arrays.sort(ratios);
+            Figures.record(
+                    Subject.CONTAINERS,
+                    "docker run with " + flag + ", relative to Docker's bridge",
+                    ratios[ratios.length / 2],
+                    "times",
+                    Goal.atMost(1.2));
+        }
+    }
+
+    /** The first run is not timed, because it follows one on another network. */
+    private static double timeOfRuns(DockerNode host, String network) {
+        String run = "run --rm --network " + network + " box sleep 0";
+        host.docker(run);
+        long start = System.nanoTime();
+        for (int i = 0; i < 3; i++) {
+            host.docker(run);
+        }
+        return System.nanoTime() - start;
     }
 
     @Test
