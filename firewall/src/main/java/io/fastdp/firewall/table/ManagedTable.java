@@ -41,6 +41,12 @@ import org.jspecify.annotations.Nullable;
  * because every commit makes other programs read their tables again. Not thread-safe; blocks on the kernel.
  */
 public final class ManagedTable implements Closeable {
+    /**
+     * After this many audits, the table is read in any case. A commit that changes nothing makes no generation, so another
+     * program's simultaneous commit can pass for the agent's own.
+     */
+    static final int MAX_TRUSTING_AUDITS = 30;
+
     private final TableName name;
     private final TableChanges make;
     private final OwnCommits ownCommits;
@@ -58,6 +64,10 @@ public final class ManagedTable implements Closeable {
     private @Nullable SavedDeviceChains savedChains;
 
     private int auditedGeneration;
+
+    /** The audits since the table was last read, if any of them has relied on {@link OwnCommits}. */
+    private int trustingAudits;
+
     private boolean isKnownAbsent;
 
     /** Opens a socket of its own when it first needs one. */
@@ -276,13 +286,20 @@ public final class ManagedTable implements Closeable {
             return expected != null;
         }
         int generation = nft().generation(); // read first, so that the next audit notices a change during this one
-        boolean isIntact = generation == auditedGeneration
-                || (ownCommits.explain(auditedGeneration, generation) && hasNewRules(expected))
-                || (hasRules(expected) && hasChains(expected) && hasElements(expected));
-        if (isIntact) {
-            auditedGeneration = generation;
+        if (generation == auditedGeneration && trustingAudits == 0) {
+            return true;
         }
-        return isIntact;
+        if (trustingAudits < MAX_TRUSTING_AUDITS
+                && (generation == auditedGeneration
+                        || (ownCommits.explain(auditedGeneration, generation) && hasNewRules(expected)))) {
+            trustingAudits++;
+        } else if (hasRules(expected) && hasChains(expected) && hasElements(expected)) {
+            trustingAudits = 0;
+        } else {
+            return false;
+        }
+        auditedGeneration = generation;
+        return true;
     }
 
     /** Reads back the chains that were written since the last audit, so that a later one notices a replaced rule. */

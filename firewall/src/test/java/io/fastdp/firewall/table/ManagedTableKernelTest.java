@@ -104,7 +104,7 @@ class ManagedTableKernelTest {
     }
 
     @Test
-    void commitsOfTheAgentsTablesCostAnAuditOneRequest() throws IOException {
+    void commitsOfTheAgentsTablesCostAnAuditOneRequestUntilTheTableIsReadOnce() throws IOException {
         AtomicInteger requests = new AtomicInteger();
         NetlinkKernel kernel = protocol -> new ForwardingTransport(host.kernel().open(protocol)) {
             @Override
@@ -121,6 +121,15 @@ class ManagedTableKernelTest {
             one.write(content(1, 2));
             requests.set(0);
 
+            assertThat(one.repair()).isFalse();
+            assertThat(requests).hasValue(1);
+
+            for (int audit = 1; audit < ManagedTable.MAX_TRUSTING_AUDITS; audit++) {
+                assertThat(one.repair()).isFalse();
+            }
+            assertThat(requests).hasValue(ManagedTable.MAX_TRUSTING_AUDITS);
+            assertThat(one.repair()).isFalse();
+            assertThat(requests.getAndSet(0)).isGreaterThan(ManagedTable.MAX_TRUSTING_AUDITS + 1);
             assertThat(one.repair()).isFalse();
             assertThat(requests).hasValue(1);
         }
