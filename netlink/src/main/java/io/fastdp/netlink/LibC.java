@@ -77,14 +77,6 @@ public final class LibC {
         @ssize_t
         long sendto(int fd, @In ByteBuffer data, @size_t long size, int flags, @In ByteBuffer address, int length);
 
-        @ssize_t
-        long sendmsg(int fd, @In ByteBuffer header, int flags);
-
-        @ssize_t
-        long recvmsg(int fd, ByteBuffer header, int flags);
-
-        int connect(int fd, @In ByteBuffer address, int length);
-
         int eventfd(int value, int flags);
 
         @ssize_t
@@ -191,11 +183,7 @@ public final class LibC {
         return (int) call(() -> C.bind(fd, address, address.remaining()));
     }
 
-    public static int connect(int fd, ByteBuffer address) {
-        return (int) call(() -> C.connect(fd, address, address.remaining()));
-    }
-
-    /** Like the other overload, with the native address of the socket address. */
+    /** Takes the native address of the socket address. */
     public static int connect(int fd, long address, int length) {
         return call(CONNECT, fd, address, length, 0, 0);
     }
@@ -235,16 +223,6 @@ public final class LibC {
 
     public static int sendto(int fd, ByteBuffer data, int flags, ByteBuffer address) {
         return (int) call(() -> C.sendto(fd, data, data.remaining(), flags, address, address.remaining()));
-    }
-
-    /** Takes a {@code struct msghdr}. */
-    public static int sendmsg(int fd, ByteBuffer header, int flags) {
-        return (int) call(() -> C.sendmsg(fd, header, flags));
-    }
-
-    /** Takes a {@code struct msghdr}. */
-    public static int recvmsg(int fd, ByteBuffer header, int flags) {
-        return (int) call(() -> C.recvmsg(fd, header, flags));
     }
 
     /** Takes the address of a {@code struct msghdr}. */

@@ -213,11 +213,6 @@ record ServiceConfig(EnvironmentFile file) {
         return !file.get(PASSWORD_FILE_VARIABLE).isEmpty();
     }
 
-    /** The variable holds flags, so a word such as "false" turns nothing on. */
-    boolean servesDocker() {
-        return file.get(DOCKER).contains("-");
-    }
-
     /** Returns the address of the agent's control API, or of its status pages if that API is off. */
     ListenAddress agentAddress() {
         return Stream.of(
