@@ -75,21 +75,25 @@ public record DockerCheck(Path root) implements ExternalCheck {
                     START_PLUGIN));
         }
         Optional<String> server = ours.get().dnsAddress();
+        if (!isPlugin && server.isEmpty()) {
+            return found;
+        }
         DockerApi docker = new DockerApi(api, timeout.multipliedBy(2).dividedBy(3));
-        List<DockerNetwork> networks = isPlugin || server.isPresent() ? docker.networks() : List.of();
+        List<DockerNetwork> networks = docker.networks();
+        DaemonSettings settings = settings();
         if (server.isPresent()) {
-            found.addAll(names(server.get(), networks, docker));
+            found.addAll(names(server.get(), settings, networks, docker));
         }
         ours.get().ipam().filter(any -> isPlugin).ifPresent(ipam -> found.addAll(overlaps(networks, ipam.range())));
         found.addAll(sharedSubnets(networks));
-        flushedRules(networks).ifPresent(found::add);
+        flushedRules(networks, settings).ifPresent(found::add);
         return found;
     }
 
     /** Docker writes its rules only when it starts and when networks change, so a reload of the firewall removes them for good. */
-    private Optional<Finding> flushedRules(List<DockerNetwork> networks) throws IOException {
+    private Optional<Finding> flushedRules(List<DockerNetwork> networks, DaemonSettings settings) throws IOException {
         boolean needsRules = networks.stream().anyMatch(each -> each.driver().equals("bridge") && !each.internal());
-        if (!needsRules || !NetAdminCapability.isGiven() || !managesFirewall()) {
+        if (!needsRules || !NetAdminCapability.isGiven() || !managesFirewall(settings)) {
             return Optional.empty();
         }
         if (IptablesSnapshot.hasLegacyTables(IpVersion.IPV4)
@@ -107,14 +111,14 @@ public record DockerCheck(Path root) implements ExternalCheck {
                         "run `systemctl restart docker`; to keep a reload of nftables from removing them, take `flush ruleset` out of its configuration"));
     }
 
-    private boolean managesFirewall() throws IOException {
+    private boolean managesFirewall(DaemonSettings settings) throws IOException {
         Path commandLine = Path.of(
                 "/proc", Files.readString(root.resolve("run/docker.pid")).strip(), "cmdline");
         List<String> words =
                 Files.exists(commandLine) ? Splitter.on('\0').splitToList(Files.readString(commandLine)) : List.of("");
         return words.get(0).endsWith("dockerd")
                 && words.stream().noneMatch(word -> word.matches("--iptables=(false|0)|--config-file.*"))
-                && settings().iptables().orElse(true);
+                && settings.iptables().orElse(true);
     }
 
     private static Optional<Finding> staleSockets(List<Path> sockets) {
@@ -131,11 +135,17 @@ public record DockerCheck(Path root) implements ExternalCheck {
                         stale));
     }
 
-    private List<Finding> names(String server, List<DockerNetwork> networks, DockerApi docker) throws IOException {
+    private List<Finding> names(String server, DaemonSettings settings, List<DockerNetwork> networks, DockerApi docker)
+            throws IOException {
         int colon = server.lastIndexOf(':');
         HostAndPort address =
                 HostAndPort.fromParts(server.substring(0, colon), Integer.parseInt(server.substring(colon + 1)));
-        return new DockerDnsCheck(address, settings().dns(), networks, docker.runningContainers())
+        return new DockerDnsCheck(
+                        address,
+                        settings.dns(),
+                        Files.exists(root.resolve(DaemonSettings.WRITTEN_DNS.substring(1))),
+                        networks,
+                        docker.runningContainers())
                 .findings(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4));
     }
 

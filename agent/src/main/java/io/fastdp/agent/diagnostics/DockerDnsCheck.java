@@ -28,12 +28,14 @@ import java.util.stream.Stream;
  *
  * @param server the address on which the DNS server listens
  * @param configured the DNS servers in Docker's settings
+ * @param wasConfigured whether the installer has once put the agent among them
  * @param networks Docker's networks
  * @param containers the running containers, as Docker's API lists them
  */
 record DockerDnsCheck(
         HostAndPort server,
         List<String> configured,
+        boolean wasConfigured,
         List<DockerNetwork> networks,
         List<ContainerInfo.Summary> containers) {
     static final String SETTINGS = "etc/docker/daemon.json";
@@ -51,6 +53,10 @@ record DockerDnsCheck(
 
     private Optional<Finding> settings() {
         if (server.getPort() != DnsOptions.DNS_PORT || server.getHost().equals(WILDCARD)) {
+            return Optional.empty();
+        }
+        // An operator who has chosen other servers, or has removed the agent, has decided against it.
+        if (!configured.contains(server.getHost()) && (wasConfigured || !configured.isEmpty())) {
             return Optional.empty();
         }
         String toDo = "set \"dns\": [\"" + server.getHost() + "\"] in /" + SETTINGS

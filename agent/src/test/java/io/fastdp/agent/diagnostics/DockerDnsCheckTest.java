@@ -22,6 +22,8 @@ class DockerDnsCheckTest {
     private final List<Map<String, Object>> containers = new ArrayList<>();
     private List<String> asked = List.of(AGENT);
 
+    private boolean wasConfigured;
+
     private static Map<String, Object> bridge(String name, String device, String subnet) {
         return Map.of(
                 "Name",
@@ -54,6 +56,7 @@ class DockerDnsCheckTest {
         return new DockerDnsCheck(
                         HostAndPort.fromParts(AGENT, 53),
                         asked,
+                        wasConfigured,
                         JsonField.root(networks).asLenientList(DockerNetwork.class),
                         JsonField.root(containers).asLenientList(ContainerInfo.Summary.class))
                 .findings(FirewallSimulator.of(
@@ -106,5 +109,20 @@ class DockerDnsCheckTest {
         run("web", "front");
 
         assertThat(findings("")).extracting(Finding::severity).containsExactly(Finding.Severity.NOTE);
+    }
+
+    @Test
+    void operatorsOwnServersGetNoNote() {
+        asked = List.of("192.0.2.53");
+
+        assertThat(findings("")).isEmpty();
+    }
+
+    @Test
+    void removalOfTheInstallersSettingGetsNoNote() {
+        asked = List.of();
+        wasConfigured = true;
+
+        assertThat(findings("")).isEmpty();
     }
 }

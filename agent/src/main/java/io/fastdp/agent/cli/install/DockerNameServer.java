@@ -27,8 +27,7 @@ import java.util.Optional;
 record DockerNameServer(InstallHost host, PrintStream out) {
     static final String SETTINGS = "/etc/docker/daemon.json";
 
-    /** Holds the address that the installer has written. If the operator removes the setting, it is not written again. */
-    static final String RECORD = "/etc/fastdp/docker-dns";
+    static final String RECORD = DaemonSettings.WRITTEN_DNS;
 
     private static final String DNS = "dns";
 

@@ -149,6 +149,10 @@ class EspOffloadIT {
             Cluster cluster = pair.cluster();
             assertThat(cluster.node(1).fastdp("doctor").output()).contains("start the agent with --esp-offload");
 
+            cluster.agent(1).stop();
+            cluster.relaunchWith(1, SharedPair.PASSWORD, FLAG + "=false").awaitEstablished("fastdp", 1);
+            assertThat(cluster.node(1).fastdp("doctor", "--local").output()).doesNotContain("offload");
+
             Files.writeString(BLACKLIST, "blacklist esp4_offload\ninstall esp6_offload /bin/false\n");
             assertThat(restartWithFlag(pair))
                     .contains("ESPOffload: off, because its kernel modules are missing or blacklisted");

@@ -9,6 +9,7 @@ import io.fastdp.tests.lab.host.DockerNode;
 import io.fastdp.tests.lab.host.SystemdHost;
 import io.fastdp.tests.lab.manual.EncryptedPing;
 import io.fastdp.tests.lab.manual.Page;
+import io.fastdp.tests.lab.manual.QuietDoctor;
 import io.fastdp.tests.lab.manual.Terminal;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.run.Need;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 class DockerQuickStartIT {
     private static final String BUILD = "./scripts/build && ./scripts/package\n";
     private static final String IMAGE = "busybox:1.37";
+    private static final String DOCTOR = "fastdp doctor --timeout=2m";
     private static final Pattern PLACE = Pattern.compile("\\*\\*On (host 1|host 2|both hosts)\\*\\*");
 
     /** Stands in for the two calls of host 1, whose results {@link #follow} delivers beforehand. */
@@ -78,6 +80,7 @@ class DockerQuickStartIT {
                 .replacing(BUILD, "");
 
         assertEncryptedPing(follow(page.before("Clean up")));
+        QuietDoctor.assertNoFindingAndNoNote(() -> host1.shell(DOCTOR) + host2.shell(DOCTOR));
 
         follow(page.from("Clean up"));
         for (SystemdHost host : List.of(host1, host2)) {
@@ -93,7 +96,6 @@ class DockerQuickStartIT {
                         + (Environment.encryptedOverlay().equals("fastdp")
                                 ? " and stays in the kernel\n"
                                 : ", but uses sleeve"));
-        assertThat(host1.shell("fastdp doctor --timeout=2m || true")).doesNotContain("note:");
         assertThat(host2.shell("busybox wget -qO- http://127.0.0.1:6782/status/page"))
                 .containsPattern(
                         "\"name\":\"demo\",\"subnet\":\"10.32.1.0/24\",\"isolated\":true.*\\[\"web\"][^}]*\"node\":\"host1\"");

@@ -10,6 +10,7 @@ import io.fastdp.tests.lab.kubernetes.BusyboxImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.manual.EncryptedPing;
 import io.fastdp.tests.lab.manual.Page;
+import io.fastdp.tests.lab.manual.QuietDoctor;
 import io.fastdp.tests.lab.manual.Terminal;
 import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.run.Need;
@@ -57,6 +58,8 @@ class RealKubernetesQuickStartIT {
                 lab,
                 lab.node(1).underlayPort(),
                 ping -> workstation.paste("kubectl exec client -- %s %s".formatted(ping, web)));
+        QuietDoctor.assertNoFindingAndNoNote(() -> workstation.paste(
+                "for node in node01 node02; do deploy/kubectl-fastdp doctor --timeout=2m --node $node; done"));
     }
 
     @Thorough
