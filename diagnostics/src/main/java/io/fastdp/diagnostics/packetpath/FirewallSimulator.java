@@ -108,8 +108,8 @@ public final class FirewallSimulator {
             return new HostFault(name.program(), "refuses packets (" + name.text() + ")", toDo(bridge), List.of());
         }
 
-        public String toDo(String bridge) {
-            return "change that rule, or insert one before it, to accept traffic from and to " + bridge;
+        public String toDo(String deviceOrAddress) {
+            return "change that rule, or insert one before it, to accept traffic from and to " + deviceOrAddress;
         }
     }
 

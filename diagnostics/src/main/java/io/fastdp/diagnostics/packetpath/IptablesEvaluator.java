@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Predicts what the host's iptables rules do with a packet. It combines iptables-legacy and iptables-nft, because a
@@ -96,10 +97,11 @@ public final class IptablesEvaluator {
                 .findFirst();
     }
 
-    /** Returns whether kube-proxy rejects the packet because its service has no endpoints. */
+    /** Returns whether kube-proxy refuses the packet because its service has no endpoints that this node may use. */
     public boolean isForServiceWithoutEndpoints(SyntheticPacket packet) {
-        return evaluate("filter", IptablesSnapshot.KUBE_SERVICES, packet).stream()
-                .allMatch(result -> result.verdict() == Verdict.REFUSED);
+        return Stream.of(IptablesSnapshot.KUBE_SERVICES, "KUBE-EXTERNAL-SERVICES")
+                .anyMatch(chain -> evaluate("filter", chain, packet).stream()
+                        .allMatch(result -> result.verdict() == Verdict.REFUSED));
     }
 
     private static Result result(Outcome<String, List<String>> outcome, SyntheticPacket packet) {

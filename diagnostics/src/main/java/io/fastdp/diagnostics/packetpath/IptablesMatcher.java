@@ -146,8 +146,7 @@ final class IptablesMatcher implements ChainTraversal.Matcher<String, List<Strin
                 packet.port() == SyntheticPacket.ANY_PORT || packet.isReply()
                         ? RuleMatchResult.MAYBE
                         : RuleMatchResult.of(packet.port() != 0 && ports(value, packet.port()));
-            case "--ctstate", "--state" ->
-                RuleMatchResult.of(List.of(value.split(",", -1)).contains(packet.isReply() ? "ESTABLISHED" : "NEW"));
+            case "--ctstate", "--state" -> RuleMatchResult.of(hasState(List.of(value.split(",", -1))));
             case "--mark" -> RuleMatchResult.of((mark & masked(value)[1]) == masked(value)[0]);
             case "--dst-type" -> local(value, packet.destination());
             case "--src-type" -> local(value, packet.source());
@@ -155,6 +154,11 @@ final class IptablesMatcher implements ChainTraversal.Matcher<String, List<Strin
             case "--comment" -> RuleMatchResult.YES;
             default -> RuleMatchResult.MAYBE;
         };
+    }
+
+    private boolean hasState(List<String> states) {
+        return states.contains(packet.isReply() ? "ESTABLISHED" : "NEW")
+                || (packet.isTranslated() && states.contains("DNAT"));
     }
 
     private RuleMatchResult local(String type, InetAddress address) {

@@ -30,6 +30,7 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
     // linux/netfilter/nf_conntrack_common.h
     private static final int ESTABLISHED = 2;
     private static final int NEW = 8;
+    private static final int IPS_DST_NAT = 32;
     /** The conntrack status of a reply: seen in both directions, assured, confirmed and source-NATed. */
     private static final int REPLY_STATUS = 2 | 4 | 8 | 16 | 128;
 
@@ -80,7 +81,7 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
         return switch (key) {
             case 0 -> host(packet.isReply() ? ESTABLISHED : NEW);
             case 1 -> u8(packet.isReply() ? 1 : 0);
-            case 2 -> host(packet.isReply() ? REPLY_STATUS : 0);
+            case 2 -> host((packet.isReply() ? REPLY_STATUS : 0) | (packet.isTranslated() ? IPS_DST_NAT : 0));
             case 3 -> packet.isReply() ? Value.unknown(Integer.BYTES) : host(0);
             default -> Value.unknown(IFNAMSIZ);
         };

@@ -169,8 +169,8 @@ public final class ReachabilityCheck {
 
     /** Returns the firewall rule that refuses this traffic on every port, if any. */
     private Optional<HostFault> refused(InetAddress from, InetAddress to, String in, String out, boolean isReply) {
-        SyntheticPacket packet =
-                new SyntheticPacket(from, to, IpProtocols.TCP, SyntheticPacket.ANY_PORT, in, out, false, own, isReply);
+        SyntheticPacket packet = new SyntheticPacket(
+                from, to, IpProtocols.TCP, SyntheticPacket.ANY_PORT, in, out, false, own, isReply, false);
         return filter.flatMap(rules -> isReply ? rules.ofExternalReply(packet) : rules.ofForwarded(packet))
                 .map(refusal -> refusal.toFault(bridge.name()));
     }

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param bridged whether the packet is bridged rather than routed
  * @param localAddresses the addresses of this host
  * @param isReply whether it is the first reply rather than the packet that opens the connection
+ * @param isTranslated whether this host has replaced the destination, as for a Service or a published port
  */
 public record SyntheticPacket(
         InetAddress source,
@@ -25,7 +26,8 @@ public record SyntheticPacket(
         String out,
         boolean bridged,
         Set<InetAddress> localAddresses,
-        boolean isReply) {
+        boolean isReply,
+        boolean isTranslated) {
     /** Stands for a port that is unknown. */
     public static final int ANY_PORT = -1;
 
@@ -39,18 +41,27 @@ public record SyntheticPacket(
             String out,
             boolean bridged,
             Set<InetAddress> localAddresses) {
-        this(source, destination, protocol, port, in, out, bridged, localAddresses, false);
+        this(source, destination, protocol, port, in, out, bridged, localAddresses, false, false);
     }
 
     /** For a reply, returns the packet that has opened its connection. */
     SyntheticPacket request() {
-        return new SyntheticPacket(destination, source, protocol, port, out, in, bridged, localAddresses, false);
+        return new SyntheticPacket(destination, source, protocol, port, out, in, bridged, localAddresses);
     }
 
     /** Returns this packet with an address of this host as its destination. */
     SyntheticPacket toHost(InetAddress host) {
         return new SyntheticPacket(
-                source, host, protocol, port, in, out, bridged, Sets.union(localAddresses, Set.of(host)), isReply);
+                source,
+                host,
+                protocol,
+                port,
+                in,
+                out,
+                bridged,
+                Sets.union(localAddresses, Set.of(host)),
+                isReply,
+                isTranslated);
     }
 
     IpVersion version() {

@@ -25,6 +25,8 @@ public record PolicyExplanation(
         Optional<Boolean> service,
         Optional<String> dnsBlocked)
         implements JsonRecord {
+    /** The remedy for {@link #dnsBlocked}. */
+    public static final String ALLOW_DNS = "allow UDP and TCP port 53 to the DNS pods in kube-system";
 
     /**
      * The verdict at one end of the connection.

@@ -43,6 +43,11 @@ import java.util.stream.Stream;
 final class AgentQueries {
     private static final int OK = 200;
 
+    // The parameters of /policy/explain that say how the connection is translated.
+    private static final String DIRECT = "";
+    private static final String BY_SERVICE = "&service=true";
+    private static final String FORWARDED = "&forwarded=true";
+
     private static final Policies NONE = new Policies(false, Optional.empty(), Optional.empty(), "", Optional.empty());
 
     private final Tracer.Agent agent;
@@ -153,14 +158,14 @@ final class AgentQueries {
         return report.flatMap(AgentReport::ipv6);
     }
 
-    private Optional<PolicyExplanation> explain(String source, String destination, String port, boolean byService)
+    private Optional<PolicyExplanation> explain(String source, String destination, String port, String nat)
             throws CannotTraceException {
         if (trouble.isPresent()) {
             return Optional.empty();
         }
         try {
             HttpReply reply = agent.get("/policy/explain?json=true&source=" + encoded(source) + "&destination="
-                    + encoded(destination) + "&port=" + encoded(port) + "&service=" + byService);
+                    + encoded(destination) + "&port=" + encoded(port) + nat);
             if (reply.status() == 400) {
                 throw new CannotTraceException(reply.body().strip());
             }
@@ -174,26 +179,30 @@ final class AgentQueries {
 
     /** Whether the agent knows that the destination is in a Service range. */
     boolean isService(InetAddress source, InetAddress destination) throws CannotTraceException {
-        return explain(source.getHostAddress(), destination.getHostAddress(), "icmp", false)
+        return explain(source.getHostAddress(), destination.getHostAddress(), "icmp", DIRECT)
                 .flatMap(PolicyExplanation::service)
                 .isPresent();
     }
 
     /** Returns what the API server lists for an address of the pods' range; empty for other addresses, and outside Kubernetes. */
     Optional<PolicyExplanation.End> holderOf(InetAddress source, InetAddress address) throws CannotTraceException {
-        boolean isInRange = report.flatMap(AgentReport::ipam)
-                .flatMap(ipam -> Ipv6Range.originOf(address, ipv6Range()).filter(ipam.range()::contains))
-                .isPresent();
-        return isInRange
-                ? explain(source.getHostAddress(), address.getHostAddress(), "icmp", true)
+        return isInRange(address)
+                ? explain(source.getHostAddress(), address.getHostAddress(), "icmp", BY_SERVICE)
                         .filter(PolicyExplanation::known)
                         .map(PolicyExplanation::destination)
                 : Optional.empty();
     }
 
+    /** Whether an address is in the allocation range, or is derived from one that is. */
+    boolean isInRange(InetAddress address) {
+        return report.flatMap(AgentReport::ipam)
+                .flatMap(ipam -> Ipv6Range.originOf(address, ipv6Range()).filter(ipam.range()::contains))
+                .isPresent();
+    }
+
     /** Returns true if that is unknown. */
     boolean isPodOrNode(InetAddress source, InetAddress address) throws CannotTraceException {
-        return explain(source.getHostAddress(), address.getHostAddress(), "icmp", false)
+        return explain(source.getHostAddress(), address.getHostAddress(), "icmp", DIRECT)
                 .map(answer -> answer.destination().pod().isPresent()
                         || answer.destination().node().isPresent())
                 .orElse(true);
@@ -209,12 +218,29 @@ final class AgentQueries {
      * @param sourceIsHere whether the source pod is on this node
      */
     Policies policies(TracedConnection question, boolean sourceIsHere, Target target) throws CannotTraceException {
+        return policies(
+                question.source(),
+                question,
+                sourceIsHere,
+                target,
+                target.service().isEmpty() ? DIRECT : BY_SERVICE);
+    }
+
+    /** Returns the verdict on a connection that this node forwards to another one, with its bridge's address as the source. */
+    Policies policiesOfForwarded(InetAddress bridge, TracedConnection question, Target target)
+            throws CannotTraceException {
+        return policies(bridge, question, false, target, FORWARDED);
+    }
+
+    private Policies policies(
+            InetAddress source, TracedConnection question, boolean sourceIsHere, Target target, String nat)
+            throws CannotTraceException {
         boolean targetIsHere = target.pod().isPresent();
         Optional<PolicyExplanation> answer = explain(
-                question.source().getHostAddress(),
+                source.getHostAddress(),
                 target.address().getAddress().getHostAddress(),
                 question.portText(target.address().getPort()),
-                !target.service().isEmpty());
+                nat);
         if (answer.isEmpty() || !answer.get().known()) {
             return NONE;
         }
@@ -234,7 +260,7 @@ final class AgentQueries {
 
     /** Says that policies keep a pod from the cluster's DNS server, if they do. */
     Optional<String> dnsBlocked(InetAddress pod) throws CannotTraceException {
-        return explain(pod.getHostAddress(), pod.getHostAddress(), "icmp", false)
+        return explain(pod.getHostAddress(), pod.getHostAddress(), "icmp", DIRECT)
                 .flatMap(PolicyExplanation::dnsBlocked)
                 .map(LogMessageFormatter::singleLine);
     }

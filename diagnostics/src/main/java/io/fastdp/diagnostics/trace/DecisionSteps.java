@@ -61,19 +61,24 @@ final class DecisionSteps {
                         target.service().equals(IpvsServices.NAME) ? Counter.IPVS : Counter.rule(target.rule(), false));
     }
 
-    /** The service has no endpoints. */
-    static TraceStep noEndpoints(String service) {
+    /** The service has no endpoints, or none that the client may use. */
+    static TraceStep noEndpoints(String service, boolean isFromOutside) {
         return TraceStep.end(
                 service,
                 "has no pod for that service",
-                "compare the Service's selector with the pods' labels, and check that a matching pod is ready");
+                "compare the Service's selector with the pods' labels, and check that a matching pod is ready"
+                        + (isFromOutside ? "; with externalTrafficPolicy Local, it must run on this node" : ""));
     }
 
-    /** A firewall rule drops or rejects the packet, or may do so if it is unknown whether the rule matches. */
-    static TraceStep refused(Refusal refusal, String bridge) {
+    /**
+     * A firewall rule drops or rejects the packet, or may do so if it is unknown whether the rule matches.
+     *
+     * @param toAccept the device or address whose traffic the firewall should accept
+     */
+    static TraceStep refused(Refusal refusal, String toAccept) {
         FirewallRuleDescription name = refusal.name();
         TraceStep step = refusal.isCertain()
-                ? TraceStep.end(name.program(), "refuses it: " + name.text(), refusal.toDo(bridge))
+                ? TraceStep.end(name.program(), "refuses it: " + name.text(), refusal.toDo(toAccept))
                 : TraceStep.decision(name.program(), Verdict.UNKNOWN, "may refuse it: " + name.text());
         return step.counted(Counter.rule(refusal.key(), true));
     }

@@ -159,6 +159,18 @@ final class EndpointResolver {
         return pods.stream().filter(pod -> pod.addresses().contains(address)).findFirst();
     }
 
+    /** Returns the local pod that has this address in another network. Docker publishes ports through its gateway bridge. */
+    Optional<ContainerDevice> withOtherInterfaceAt(InetAddress address) throws IOException {
+        for (ContainerDevice pod : pods) {
+            if (HostReader.hop(pod, Optional.empty(), address)
+                    .flatMap(TraceContext.Hop::source)
+                    .equals(Optional.of(address))) {
+                return Optional.of(pod);
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Returns the addresses of all interfaces in the same network namespace as this one. */
     List<InetAddress> addressesOf(ContainerDevice pod) {
         return interfacesOf(pod).flatMap(each -> each.addresses().stream()).toList();

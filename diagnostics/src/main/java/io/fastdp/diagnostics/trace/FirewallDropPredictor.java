@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.trace;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
@@ -28,7 +29,8 @@ final class FirewallDropPredictor {
     /** Returns the step at which a rule refuses or may refuse the packet at a hook, or empty if it passes. */
     Optional<TraceStep> at(Hook hook, String in, String out, boolean bridged) {
         // Up to the prerouting hook, the destination is still the service's address.
-        InetSocketAddress to = hook == Hook.PREROUTING || hook == Hook.INGRESS || hook == Hook.BRIDGE_PREROUTING
+        boolean isBeforeNat = hook == Hook.PREROUTING || hook == Hook.INGRESS || hook == Hook.BRIDGE_PREROUTING;
+        InetSocketAddress to = isBeforeNat
                 ? new InetSocketAddress(
                         context.question().destination(), context.question().port())
                 : context.target().address();
@@ -40,8 +42,14 @@ final class FirewallDropPredictor {
                 in,
                 out,
                 bridged,
-                context.host().own());
-        return traversal.refusal(hook, packet).map(refusal -> DecisionSteps.refused(refusal, bridge));
+                context.host().own(),
+                false,
+                !isBeforeNat && context.isForService());
+        String toAccept = context.source()
+                .outside()
+                .map(client -> InetAddresses.toAddrString(client.address()))
+                .orElse(bridge);
+        return traversal.refusal(hook, packet).map(refusal -> DecisionSteps.refused(refusal, toAccept));
     }
 
     /** Evaluates the hooks for a packet that arrives on a bridge port. */
@@ -99,6 +107,7 @@ final class FirewallDropPredictor {
                 bridge,
                 false,
                 context.host().own(),
-                true);
+                true,
+                context.isForService());
     }
 }

@@ -89,6 +89,14 @@ final class HostReader implements Closeable {
         return hop(route, question.destination(), route.routes().ask(question));
     }
 
+    /** Returns a client at this address, unless the host reaches it over the container bridge or not at all. */
+    Optional<OutsideClient> outsideClient(InetAddress address) throws IOException {
+        Optional<Hop> hop = hop(address).filter(it -> !it.device().equals(parts.bridge()));
+        Optional<Link> device = hop.isPresent() ? route.links().get(hop.get().device()) : Optional.empty();
+        return device.filter(link -> !link.isLoopback())
+                .map(link -> new OutsideClient(address, link, hop.orElseThrow()));
+    }
+
     HostRoutes routes(List<Link> links) {
         return new HostRoutes(route, links, FILES);
     }
@@ -144,6 +152,7 @@ final class HostReader implements Closeable {
     /**
      * Reads the host's state for a packet to the target.
      *
+     * @param entry the device on which an outside client's packet arrives
      * @param from the source address, if the source is a local pod or this host
      * @param sender the source address in any case
      * @param podHop the next hop of a local source pod
@@ -151,6 +160,7 @@ final class HostReader implements Closeable {
     Host host(
             String name,
             Optional<ContainerDevice> source,
+            Optional<Link> entry,
             Optional<InetAddress> from,
             InetAddress target,
             InetAddress sender,
@@ -160,9 +170,9 @@ final class HostReader implements Closeable {
         List<Link> links = route.links().list();
         Optional<Link> bridge = route.links().get(parts.bridge());
         HostRoutes routes = routes(links);
-        RouteQuestion there = source.isPresent() && bridge.isPresent()
-                ? RouteQuestion.incoming(bridge.get().index(), from.orElseThrow(), target)
-                : RouteQuestion.to(target);
+        RouteQuestion there = (source.isPresent() ? bridge : entry)
+                .map(device -> RouteQuestion.incoming(device.index(), sender, target))
+                .orElse(RouteQuestion.to(target));
         RouteAnswer answer = routes.lookUp(there);
         // Even if the host refuses to route the packet, the bridge may still deliver it.
         Optional<Hop> hop = answer.refusal().isPresent() ? hop(target) : hop(route, target, answer);

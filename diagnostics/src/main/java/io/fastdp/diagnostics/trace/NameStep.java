@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.LocalInterface;
+import io.fastdp.diagnostics.report.PolicyExplanation;
 import io.fastdp.diagnostics.trace.EndpointResolver.Endpoint;
 import io.fastdp.netlink.IpVersion;
 import java.io.IOException;
@@ -93,7 +94,7 @@ record NameStep(EndpointResolver ends, ContainerDirectory directory, AgentQuerie
             String server = InetAddresses.toAddrString(failed.server());
             Optional<String> blocked = policyFault(source);
             if (blocked.isPresent()) {
-                return new Obstacle(Obstacle.Stage.NAME, blocked.get(), TraceFormatter.ALLOW_DNS);
+                return new Obstacle(Obstacle.Stage.NAME, blocked.get(), PolicyExplanation.ALLOW_DNS);
             }
             Obstacle symptom = new Obstacle(
                     Obstacle.Stage.NAME,

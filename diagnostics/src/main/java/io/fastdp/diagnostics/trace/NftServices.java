@@ -34,6 +34,7 @@ final class NftServices {
     private static final String SERVICES = "service-ips";
     private static final String NODE_PORTS = "service-nodeports";
     private static final String NO_ENDPOINTS = "no-endpoint-services";
+    private static final String NO_ENDPOINT_NODE_PORTS = "no-endpoint-nodeports";
 
     private final NftNetlink nft;
     private final TableName table;
@@ -61,10 +62,12 @@ final class NftServices {
                 FieldValue.be16(question.port()));
         List<InetSocketAddress> backends = new ArrayList<>();
         Optional<String> service = chain(SERVICES, key);
+        FieldValue port = FieldValue.joined(FieldValue.u8(question.protocol()), FieldValue.be16(question.port()));
+        if (isToNode && chain(NO_ENDPOINT_NODE_PORTS, port).isPresent()) {
+            return Optional.of(backends);
+        }
         if (service.isEmpty() && isToNode) {
-            service = chain(
-                    NODE_PORTS,
-                    FieldValue.joined(FieldValue.u8(question.protocol()), FieldValue.be16(question.port())));
+            service = chain(NODE_PORTS, port);
         }
         if (service.isPresent()) {
             follow(service.get(), nft.rules(table), new HashSet<>(), backends);

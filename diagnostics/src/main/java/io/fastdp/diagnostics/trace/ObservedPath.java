@@ -84,7 +84,7 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
             List<Observation> seen = new ArrayList<>();
             Optional<String> unsent;
             do {
-                unsent = send(source, probe, context.direct().ttl());
+                unsent = send(context.source(), probe, context.direct().ttl());
                 watch.add(
                         seen,
                         unsent.isPresent() ? Duration.ZERO : RESEND_INTERVAL,
@@ -101,7 +101,8 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
      * counts.
      */
     boolean isSeen(CapturePoint place) {
-        return isSeen(place, Kind.THERE) || isSeen(place, place.outgoing() ? Kind.SEALED : Kind.UNSEALED);
+        return isSeen(place, Kind.THERE)
+                || (mayBeEncrypted(place) && isSeen(place, place.outgoing() ? Kind.SEALED : Kind.UNSEALED));
     }
 
     /** Returns this path with the encrypted packets of a later capture in place of its own. */
@@ -119,7 +120,12 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
         CapturePoint back = place.reversed();
         return isSeen(back, Kind.ANSWER)
                 || isSeen(back, Kind.REFUSAL)
-                || isSeen(back, back.outgoing() ? Kind.SEALED : Kind.UNSEALED);
+                || (mayBeEncrypted(place) && isSeen(back, back.outgoing() ? Kind.SEALED : Kind.UNSEALED));
+    }
+
+    /** A probe enters its first node in clear, even on the device that also carries the tunnels. */
+    private static boolean mayBeEncrypted(CapturePoint place) {
+        return place.site() != Site.NODE || place.outgoing();
     }
 
     /** Returns the host's device on which a reply arrived that never reached the source pod. */
@@ -180,14 +186,17 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 .anyMatch(each -> each.place().site() == site && !each.place().outgoing() && each.kind() == Kind.THERE);
     }
 
-    private static Optional<String> send(Optional<ContainerDevice> source, ProbePacket probe, int ttl)
-            throws IOException {
+    private static Optional<String> send(TraceContext.Source source, ProbePacket probe, int ttl) throws IOException {
+        if (source.outside().isPresent()) {
+            source.outside().get().inject(probe);
+            return Optional.empty();
+        }
         try {
-            if (source.isEmpty()) {
+            if (source.pod().isEmpty()) {
                 probe.send();
                 return Optional.empty();
             }
-            return source.get().call(() -> {
+            return source.pod().get().call(() -> {
                 probe.sendBound(ttl);
                 return Optional.empty();
             });
@@ -205,11 +214,9 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
 
     /** Returns whether no further packets are expected. */
     private static boolean isOver(TraceContext context, List<Observation> seen) {
-        Site end = context.source().pod().isPresent() ? Site.SOURCE : Site.NODE;
         boolean answered = seen.stream()
-                .anyMatch(each -> each.place().site() == end
-                        && !each.place().outgoing()
-                        && (each.kind() == Kind.ANSWER || each.kind() == Kind.REFUSAL));
+                .anyMatch(each ->
+                        context.source().receives(each) && (each.kind() == Kind.ANSWER || each.kind() == Kind.REFUSAL));
         boolean arrived = !context.question().expectsReply()
                 && seen.stream()
                         .anyMatch(each -> each.place().site() == Site.DESTINATION

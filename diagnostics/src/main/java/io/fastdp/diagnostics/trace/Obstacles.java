@@ -19,8 +19,9 @@ import java.util.Optional;
 final class Obstacles {
     private Obstacles() {}
 
-    static List<Obstacle> of(NameStep.Result lookup, Trace trace, AgentQueries agent, NetlinkKernel kernel)
+    static List<Obstacle> of(NameStep.Result lookup, Trace trace, TraceContextReader reader, NetlinkKernel kernel)
             throws IOException {
+        AgentQueries agent = reader.agent();
         TraceContext context = trace.context();
         InetAddress backend = context.target().address().getAddress();
         String name = trace.targetName();
@@ -33,6 +34,12 @@ final class Obstacles {
                 lookup.obstacle().filter(any -> !isIsolated).stream().toList());
         if (!trace.isReached() && context.source().pod().isPresent()) {
             atSource(trace, context.source().pod().get(), kernel).ifPresent(found::add);
+        }
+        Optional<OutsideClient> outside = context.source().outside();
+        if (outside.isPresent()) {
+            Optional<OutsideClient> afterwards =
+                    reader.outsideClient(outside.get().address());
+            outside.get().obstacle(trace, afterwards.map(OutsideClient::hop)).ifPresent(found::add);
         }
         boolean isTranslated = context.isForService() && !context.isForServiceWithoutEndpoints();
         Optional<PolicyExplanation.End> holder = isTranslated && trace.outcome() != Trace.Outcome.ANSWERED

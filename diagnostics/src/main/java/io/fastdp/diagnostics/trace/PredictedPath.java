@@ -83,8 +83,10 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         }
 
         PredictedPath depart() {
-            boolean arrives = source.pod().isPresent() ? fromPod(source.pod().get()) : fromHost();
-            return result(arrives);
+            if (source.outside().isPresent()) {
+                return result(fromOutside(source.outside().get().device().name()));
+            }
+            return result(source.pod().isPresent() ? fromPod(source.pod().get()) : fromHost());
         }
 
         PredictedPath arrive() {
@@ -218,6 +220,24 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             return routed("", true);
         }
 
+        private boolean fromOutside(String device) {
+            path.pass(device, false, "from the client");
+            if (!path.passes(filter.at(Hook.INGRESS, device, "", false))
+                    || !path.passes(filter.at(Hook.PREROUTING, device, "", false))
+                    || !translate()) {
+                return false;
+            }
+            if (target.service().equals(IpvsServices.NAME)) {
+                return routed("", false);
+            }
+            if (host.refusal().isPresent()) {
+                return path.stop(DecisionSteps.unrouted(host, destination));
+            }
+            return host.own().contains(destination)
+                    ? path.passes(filter.at(Hook.INPUT, device, "", false))
+                    : routed(device, false);
+        }
+
         /** Follows a packet that the bridge delivers to the host's IP stack. */
         private boolean byHost() {
             boolean staysOnBridge =
@@ -252,7 +272,8 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         /** Applies service translation. */
         private boolean translate() {
             if (context.isForServiceWithoutEndpoints()) {
-                return path.stop(DecisionSteps.noEndpoints(target.service()));
+                return path.stop(DecisionSteps.noEndpoints(
+                        target.service(), source.outside().isPresent()));
             }
             if (!target.service().isEmpty()) {
                 path.add(DecisionSteps.translated(target, context.question()));
@@ -288,7 +309,11 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return false;
             }
             if (!stays) {
-                path.pass(hop.device(), true, "leaves the pod network for " + toAddrString(hop.address()));
+                path.pass(
+                        hop.device(),
+                        true,
+                        (source.outside().isPresent() ? "to " : "leaves the pod network for ")
+                                + toAddrString(hop.address()));
                 path.makeUncertain();
                 path.loseReply(host.replyFault()
                         .map(fault -> DecisionSteps.fault(host, fault))
@@ -298,7 +323,10 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             if (hop.mac().or(() -> resolved(hop.address())).isEmpty()) {
                 return path.stop(DecisionSteps.unresolved(host.bridge(), hop.address()));
             }
-            path.pass(host.bridge(), true, "back to the pod network");
+            path.pass(
+                    host.bridge(),
+                    true,
+                    source.outside().isPresent() ? "to the pod network" : "back to the pod network");
             return toMac();
         }
 

@@ -26,14 +26,14 @@ record ServiceBackends(String mechanism, List<Result> rules, List<InetSocketAddr
     /**
      * Looks up the connection's destination. Returns empty if it is not a service.
      *
-     * @param bridge the device on which the source's packets arrive; blank if this host is the source
+     * @param entry the device on which the source's packets arrive; blank if this host is the source
      * @param own the addresses of this host
      */
     static Optional<ServiceBackends> find(
             NetlinkKernel kernel,
             TracedConnection question,
             IptablesEvaluator rules,
-            String bridge,
+            String entry,
             Set<InetAddress> own)
             throws IOException {
         Optional<ServiceBackends> mapped = IpvsServices.backends(question)
@@ -44,15 +44,8 @@ record ServiceBackends(String mechanism, List<Result> rules, List<InetSocketAddr
             return mapped;
         }
         SyntheticPacket packet = new SyntheticPacket(
-                question.source(),
-                question.destination(),
-                question.protocol(),
-                question.port(),
-                bridge,
-                "",
-                false,
-                own);
-        List<Result> ends = rules.evaluate("nat", bridge.isEmpty() ? "OUTPUT" : "PREROUTING", packet).stream()
+                question.source(), question.destination(), question.protocol(), question.port(), entry, "", false, own);
+        List<Result> ends = rules.evaluate("nat", entry.isEmpty() ? "OUTPUT" : "PREROUTING", packet).stream()
                 .filter(end ->
                         end.verdict() == Verdict.TRANSLATED && end.target().isPresent())
                 .toList();

@@ -131,18 +131,14 @@ public record Trace(
     public Outcome outcome() {
         Optional<Observation> answer = reply();
         if (answer.isPresent()) {
-            InetAddress sender = answer.get().sender();
-            boolean byEnd = !context.isForServiceWithoutEndpoints()
-                    && (sender.equals(context.question().destination())
-                            || sender.equals(context.target().address().getAddress()));
-            return answer.get().kind() == Kind.ANSWER
-                    ? Outcome.ANSWERED
-                    // The source's own kernel sends an ICMP error if neighbour resolution fails.
-                    : sender.equals(context.question().source())
-                            ? Outcome.LOST
-                            : byEnd && (hasArrived() || context.target().pod().isEmpty())
-                                    ? Outcome.REFUSED_BY_END
-                                    : Outcome.REJECTED;
+            if (answer.get().kind() == Kind.ANSWER) {
+                return Outcome.ANSWERED;
+            }
+            // The source's own kernel sends an ICMP error if neighbour resolution fails.
+            if (answer.get().sender().equals(context.question().source())) {
+                return Outcome.LOST;
+            }
+            return isFromDestination(answer.get()) ? Outcome.REFUSED_BY_END : Outcome.REJECTED;
         }
         if (hasArrived()) {
             return Outcome.ARRIVED;
@@ -153,6 +149,24 @@ public record Trace(
                 && predicted.arrives() != Verdict.STOPS
                 && lastPlace().filter(observed::isSeen).isPresent();
         return leaves ? Outcome.LEFT : Outcome.LOST;
+    }
+
+    /** Returns whether the destination has sent a refusal, and not a firewall or router that may use the same address. */
+    private boolean isFromDestination(Observation refusal) {
+        InetAddress backend = context.target().address().getAddress();
+        // An outside client gets all refusals from this node's address, so their origin shows only before NAT.
+        boolean hasItsAddress = context.source().outside().isPresent() && context.isForService()
+                ? observed.observations().stream()
+                        .anyMatch(each ->
+                                each.kind() == Kind.REFUSAL && each.sender().equals(backend))
+                : refusal.sender().equals(context.question().destination())
+                        || refusal.sender().equals(backend);
+        boolean isStoppedByRule = end().flatMap(TraceStep::counter)
+                .filter(StepCounters.Counter::isOfRules)
+                .isPresent();
+        return hasItsAddress
+                && !context.isForServiceWithoutEndpoints()
+                && (hasArrived() || (context.target().pod().isEmpty() && !isStoppedByRule));
     }
 
     private Optional<CapturePoint> lastPlace() {
@@ -169,9 +183,8 @@ public record Trace(
 
     /** Returns the reply that the source received from the requested address, or an error about the probe. */
     private Optional<Observation> reply() {
-        Site end = context.source().pod().isPresent() ? Site.SOURCE : Site.NODE;
         return observed.observations().stream()
-                .filter(each -> each.place().site() == end && !each.place().outgoing())
+                .filter(context.source()::receives)
                 .filter(each -> each.kind() == Kind.REFUSAL
                         || (each.kind() == Kind.ANSWER
                                 && each.sender().equals(context.question().destination())))

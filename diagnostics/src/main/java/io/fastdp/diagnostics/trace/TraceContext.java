@@ -82,10 +82,19 @@ record TraceContext(
      * The endpoint that opens the connection.
      *
      * @param name the name to display
-     * @param pod empty if the source is this host
+     * @param pod empty if the source is this host or outside it
      * @param hop the source's next hop; empty if it has no route
      */
-    record Source(String name, Optional<ContainerDevice> pod, Optional<Hop> hop) {}
+    record Source(String name, Optional<ContainerDevice> pod, Optional<Hop> hop, Optional<OutsideClient> outside) {
+        /** Whether the observation is of a packet that the source gets. */
+        boolean receives(ObservedPath.Observation seen) {
+            if (outside.isPresent()) {
+                return outside.get().receives(seen);
+            }
+            return seen.place().site() == (pod.isPresent() ? CapturePoint.Site.SOURCE : CapturePoint.Site.NODE)
+                    && !seen.place().outgoing();
+        }
+    }
 
     /**
      * The next hop of a packet.

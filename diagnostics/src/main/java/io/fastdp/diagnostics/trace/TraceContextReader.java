@@ -5,6 +5,7 @@ import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.EndpointResolver.Endpoint;
@@ -14,6 +15,7 @@ import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.Link;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -69,8 +71,37 @@ final class TraceContextReader implements Closeable {
         return source;
     }
 
+    /** Like {@link #source}, but an address that belongs to neither this host nor the network is an outside client. */
+    Endpoint sourceOrOutsideClient(String text, String destination) throws IOException {
+        Optional<OutsideClient> client =
+                InetAddresses.isInetAddress(text) ? outsideClient(InetAddresses.forString(text)) : Optional.empty();
+        if (client.isEmpty()) {
+            return source(text, destination);
+        }
+        Link device = client.get().device();
+        if (device.mac().toLong() == 0) {
+            throw new CannotTraceException("this host reaches " + text + " through " + device.name()
+                    + ", which is no Ethernet device, so the client's packets cannot be imitated");
+        }
+        return new Endpoint("an outside client", client.get().address(), Optional.empty());
+    }
+
+    /** The kernel's routes may lack the network, because a host needs no address in it. */
+    Optional<OutsideClient> outsideClient(InetAddress address) throws IOException {
+        return own.contains(address) || ends.at(address).isPresent() || agent.isInRange(address)
+                ? Optional.empty()
+                : host.outsideClient(address);
+    }
+
     /** Resolves the destination of a trace, as the source would. */
     NameStep.Result destination(String text, Endpoint source, NameStep.ServerTrace way) throws IOException {
+        if (text.equals(agent.nodeName()) && source.pod().isEmpty()) {
+            Optional<InetAddress> facing = outsideClient(source.address())
+                    .flatMap(client -> client.hop().source());
+            if (facing.isPresent()) {
+                return new NameStep.Result(new Endpoint(text, facing.get(), Optional.empty()), Optional.empty());
+            }
+        }
         NameStep.Result result = new NameStep(ends, directory, agent, way).resolve(text, source);
         requireOurNetwork(source, result.destination());
         return result;
@@ -128,26 +159,51 @@ final class TraceContextReader implements Closeable {
             TracedConnection question, Endpoint source, Endpoint destination, Optional<InetSocketAddress> chosen)
             throws IOException {
         FirewallSimulator rules = FirewallSimulator.readWithServices(host.kernel(), question.version());
-        Target target = target(question, source, destination, rules, chosen);
+        Optional<OutsideClient> outside = source.pod().isEmpty() ? outsideClient(question.source()) : Optional.empty();
+        Target target = target(question, source, outside, destination, rules, chosen);
         InetAddress address = target.address().getAddress();
+        if (outside.isPresent() && target.service().isEmpty() && !own.contains(address)) {
+            throw new CannotTraceException(
+                    InetAddresses.toAddrString(question.source())
+                            + " is no container of this node ('fastdp ps --names' lists them); for an outside client, run this on"
+                            + " the node to which it connects, and give that node's address and the NodePort or published port");
+        }
         Optional<TraceContext.Hop> podHop = source.pod().isPresent()
                 ? HostReader.hop(source.pod().get(), Optional.of(question.source()), question.destination())
                 : Optional.empty();
         Host seen = host.host(
-                agent.nodeName(), source.pod(), Optional.of(question.source()), address, question.source(), podHop);
+                agent.nodeName(),
+                source.pod(),
+                outside.map(OutsideClient::device),
+                outside.isPresent() ? Optional.empty() : Optional.of(question.source()),
+                address,
+                question.source(),
+                podHop);
         TraceContext.Agent agentView = locate(seen, address);
         TraceContext context = new TraceContext(
                 question,
-                new Source(source.name(), source.pod(), source.pod().isPresent() ? podHop : seen.hop()),
+                new Source(source.name(), source.pod(), source.pod().isPresent() ? podHop : seen.hop(), outside),
                 target,
                 pods,
                 seen,
                 rules,
                 NodeTrafficBlockFinder.of(rules, agentView.peer(), agent.meshPort()),
                 agentView,
-                agent.policies(question, source.pod().isPresent(), target),
+                outside.isPresent()
+                        ? policiesFromOutside(question, target)
+                        : agent.policies(question, source.pod().isPresent(), target),
                 DirectRoute.OFF);
         return context.with(new DirectRouteReader(direct, host, context).departure(agent.latestReport()));
+    }
+
+    /** The policies of another node see the address to which this node masquerades an outside client. */
+    private TraceContext.Policies policiesFromOutside(TracedConnection question, Target target) throws IOException {
+        Optional<InetAddress> bridge = host.hop(target.address().getAddress()).flatMap(TraceContext.Hop::source);
+        return target.pod().isEmpty()
+                        && bridge.isPresent()
+                        && !own.contains(target.address().getAddress())
+                ? agent.policiesOfForwarded(bridge.get(), question, target)
+                : agent.policies(question, false, target);
     }
 
     /** Finds the node of a destination, and the path to it. */
@@ -156,6 +212,7 @@ final class TraceContextReader implements Closeable {
                 host.host(
                         "",
                         source.pod(),
+                        Optional.empty(),
                         Optional.of(source.address()),
                         destination.address(),
                         source.address(),
@@ -191,23 +248,33 @@ final class TraceContextReader implements Closeable {
     private Target target(
             TracedConnection question,
             Endpoint source,
+            Optional<OutsideClient> outside,
             Endpoint destination,
             FirewallSimulator rules,
             Optional<InetSocketAddress> chosen)
             throws IOException {
         InetSocketAddress requested = new InetSocketAddress(question.destination(), question.port());
         boolean mayBeService = destination.pod().isEmpty() && question.protocol() != IpProtocols.ICMP;
+        String entry = outside.map(client -> client.device().name())
+                .orElse(source.pod().isPresent() ? host.bridge() : "");
         Optional<ServiceBackends> service = mayBeService
-                ? ServiceBackends.find(
-                        host.kernel(), question, rules.iptables(), source.pod().isPresent() ? host.bridge() : "", own)
+                ? ServiceBackends.find(host.kernel(), question, rules.iptables(), entry, own)
                 : Optional.empty();
         List<InetSocketAddress> backends =
                 service.map(ServiceBackends::backends).orElse(List.of());
         InetSocketAddress address = chosen.orElse(backends.isEmpty() ? requested : backends.get(0));
         Optional<ContainerDevice> pod = ends.at(address.getAddress());
+        String name = address.equals(requested) ? destination.name() : ends.name(address.getAddress());
+        if (pod.isEmpty()
+                && outside.isPresent()
+                && !address.equals(requested)
+                && !agent.isInRange(address.getAddress())) {
+            pod = ends.withOtherInterfaceAt(address.getAddress());
+            name = pod.map(LocalInterface::of).map(directory::name).orElse(name);
+        }
         return new Target(
                 address,
-                address.equals(requested) ? destination.name() : ends.name(address.getAddress()),
+                name,
                 service.map(ServiceBackends::mechanism).orElse(address.equals(requested) ? "" : "a service"),
                 service.map(found -> found.rule(address)).orElse(""),
                 backends,

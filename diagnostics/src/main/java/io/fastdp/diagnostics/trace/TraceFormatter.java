@@ -12,6 +12,7 @@ import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.loss.Loss;
 import io.fastdp.diagnostics.report.GuestReport;
+import io.fastdp.diagnostics.report.PolicyExplanation;
 import io.fastdp.diagnostics.trace.RemoteTrace.Row;
 import io.fastdp.diagnostics.trace.StepCounters.Count;
 import io.fastdp.diagnostics.trace.Trace.Outcome;
@@ -28,8 +29,6 @@ public final class TraceFormatter {
     private static final int WIDTH = 100;
     /** The maximum length of a device name. */
     public static final int NAME = 15;
-
-    static final String ALLOW_DNS = "allow UDP and TCP port 53 to the DNS pods in kube-system";
 
     private final Trace trace;
 
@@ -158,9 +157,11 @@ public final class TraceFormatter {
     /** Returns the findings that are not in the headline. */
     private List<String> remarks() {
         List<String> lines = new ArrayList<>();
-        if (trace.firstObstacle()
-                .filter(it -> it.stage() != Obstacle.Stage.PROGRAM)
-                .isPresent()) {
+        // An outside client has no name to resolve, so its obstacles are the probe's own.
+        if (trace.context().source().outside().isEmpty()
+                && trace.firstObstacle()
+                        .filter(it -> it.stage() != Obstacle.Stage.PROGRAM)
+                        .isPresent()) {
             lines.add("A probe to its address " + ofProbe() + ".");
         }
         trace.obstacles().stream()
@@ -177,8 +178,7 @@ public final class TraceFormatter {
                 .policies()
                 .dnsBlocked()
                 .filter(why -> onlyFaultIsDns().isEmpty()
-                        && trace.obstacles().stream()
-                                .noneMatch(each -> each.what().equals(why)))
+                        && trace.obstacles().stream().noneMatch(each -> each.stage() == Obstacle.Stage.NAME))
                 .ifPresent(why -> lines.add("Also, " + why + "."));
         trace.otherLosses().stream()
                 .skip(trace.suspectedLoss().isPresent() ? 1 : 0)
@@ -191,6 +191,7 @@ public final class TraceFormatter {
                     .forEach(port -> lines.add(
                             "On this node, " + port.name() + " is on standby for the guest " + port.mac() + "."));
         });
+        trace.context().source().outside().ifPresent(client -> lines.add(client.notSeen()));
         trace.losses().error().ifPresent(why -> lines.add("Some of the kernel's drop counters are not seen: " + why));
         return Lists.transform(lines, LogMessageFormatter::singleLine);
     }
@@ -258,7 +259,7 @@ public final class TraceFormatter {
                 .map(Loss::remedy)
                 .or(this::toDoOnPath)
                 .or(() -> trace.closedPort().map(port -> port.remedy(trace.context())))
-                .or(() -> onlyFaultIsDns().map(any -> ALLOW_DNS));
+                .or(() -> onlyFaultIsDns().map(any -> PolicyExplanation.ALLOW_DNS));
     }
 
     private Optional<String> toDoOnPath() {

@@ -90,11 +90,12 @@ public record TraceRpcHandler(
                     request,
                     new TraceContext(
                             new TracedConnection(probe.source(), probe.destination(), probe.protocol(), probe.port()),
-                            new Source(previous.nickname(), Optional.empty(), Optional.empty()),
+                            new Source(previous.nickname(), Optional.empty(), Optional.empty(), Optional.empty()),
                             target(probe, pod),
                             pods,
                             host.host(
                                     router.nickName(),
+                                    Optional.empty(),
                                     Optional.empty(),
                                     Optional.empty(),
                                     probe.destination(),

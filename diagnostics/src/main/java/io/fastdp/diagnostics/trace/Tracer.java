@@ -117,7 +117,7 @@ public final class Tracer {
      * Traces a connection. Needs {@code CAP_NET_RAW} and {@code CAP_SYS_ADMIN}.
      *
      * @param source a name that the directory knows, an address or a network namespace; the same holds for {@code
-     *     destination}
+     *     destination}. An address outside this host and the network stands for an {@link OutsideClient}
      * @param protocol the IP protocol number of TCP, UDP or ICMP
      * @param port 0 for ICMP
      * @throws CannotTraceException if an endpoint is unknown or ambiguous, or the source is not on this node
@@ -129,7 +129,7 @@ public final class Tracer {
     private Trace trace(String source, String destination, int protocol, int port, int repeats) throws IOException {
         Stopwatch reading = Stopwatch.createStarted();
         try (TraceContextReader reader = new TraceContextReader(kernel, agent, directory, defaults)) {
-            Endpoint named = reader.source(source, destination);
+            Endpoint named = reader.sourceOrOutsideClient(source, destination);
             NameStep.Result lookup = reader.destination(destination, named, server -> traceQuery(source, server));
             Endpoint to = lookup.destination();
             Endpoint from = reader.withRoutedAddress(named, to);
@@ -151,7 +151,7 @@ public final class Tracer {
             TraceContext sent =
                     isTunnelled ? read.with(DirectRoute.tunnel("the host masquerades it", DirectRoute.MAX_TTL)) : read;
             Attempt attempt =
-                    chosen.isPresent() || isTunnelled ? traceBackend(sent, first.observed(), readTime) : first;
+                    chosen.isPresent() || isTunnelled ? traceBackend(sent, probe, first.observed(), readTime) : first;
             ObservedPath observed = attempt.observed();
             TraceContext known = withLostReply(reader, sent, observed);
             Optional<RemoteTrace> remoteTrace = attempt.remote().join();
@@ -180,7 +180,7 @@ public final class Tracer {
                     repeats > 0 && !trace.agrees() && !isSamePath(read, reader.read(question, from, to, chosen));
             return isOutdated
                     ? trace(source, destination, protocol, port, repeats - 1)
-                    : trace.with(Obstacles.of(lookup, trace, reader.agent(), kernel));
+                    : trace.with(Obstacles.of(lookup, trace, reader, kernel));
         }
     }
 
@@ -212,10 +212,14 @@ public final class Tracer {
         if (!trace.isReached()
                 && trace.context().target().service().isEmpty()
                 && (isNamedAsService || reader.agent().isService(question.source(), question.destination()))) {
-            throw new CannotTraceException(
-                    trace.destinationName() + " is in a Service range, but this node has no rule for "
-                            + question.portText()
-                            + " there: give a port of the Service, as in 'tcp 80'; if you did, check that the Service exists and that kube-proxy runs");
+            String what = trace.destinationName() + " is in a Service range, but this node has no rule for "
+                    + question.portText() + " there";
+            throw question.protocol() == IpProtocols.ICMP
+                    ? new CannotTraceException(what + ": give a port of the Service, as in 'tcp 80'")
+                    : new CannotTraceException(new Obstacle(
+                            Obstacle.Stage.SERVICE,
+                            what,
+                            "check that the Service exists and has that port, and that kube-proxy runs on this node"));
         }
     }
 
@@ -250,11 +254,19 @@ public final class Tracer {
 
     /**
      * Sends a second probe straight to the backend that a service has chosen, because the service might choose another
-     * one next time.
+     * one next time. An outside client cannot reach a backend directly, so its probe is repeated instead. Conntrack keeps
+     * the choice unless the first probe was reset.
      */
-    private Attempt traceBackend(TraceContext context, ObservedPath first, Duration readTime) throws IOException {
+    private Attempt traceBackend(TraceContext context, ProbePacket sent, ObservedPath first, Duration readTime)
+            throws IOException {
         if (!leaves(context)) {
             return new Attempt(first, NO_REMOTE);
+        }
+        if (context.source().outside().isPresent()) {
+            Attempt again = send(context, sent, TIMEOUT, readTime);
+            boolean isSameBackend =
+                    again.observed().translated(context.question()).equals(first.translated(context.question()));
+            return isSameBackend ? again : new Attempt(first.withEncryptedOf(again.observed()), NO_REMOTE);
         }
         InetSocketAddress backend = context.target().address();
         ProbePacket probe = probe(new TracedConnection(

@@ -175,7 +175,8 @@ public class PacketFilterKernelTest {
                 "weave",
                 false,
                 PACKET.localAddresses(),
-                true);
+                true,
+                false);
         String rules =
                 "table ip f { chain c { type filter hook forward priority 0; policy drop; ct state established,related accept; }; }";
 

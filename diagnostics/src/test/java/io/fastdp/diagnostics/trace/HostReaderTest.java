@@ -35,6 +35,7 @@ class HostReaderTest {
                     "node01",
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     forString(target),
                     forString(target),
                     Optional.empty());

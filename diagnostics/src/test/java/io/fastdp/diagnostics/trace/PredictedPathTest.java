@@ -112,7 +112,7 @@ class PredictedPathTest {
         Optional<ContainerDevice> target = destination.equals(NEAR) ? Optional.of(db) : Optional.empty();
         return new TraceContext(
                 new TracedConnection(WEB, destination, IpProtocols.TCP, 80),
-                new Source("shop/web", Optional.of(web), first),
+                new Source("shop/web", Optional.of(web), first, Optional.empty()),
                 new Target(new InetSocketAddress(destination, 80), "shop/db", "", "", List.of(), target, back),
                 List.of(web, db),
                 new Host(

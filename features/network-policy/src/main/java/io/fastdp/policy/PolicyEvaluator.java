@@ -118,6 +118,11 @@ public final class PolicyEvaluator {
         return withSources(Map.of(), scope.sources());
     }
 
+    /** Like {@link #ofForwarded}, for the connections that this node masquerades to the address of its own bridge. */
+    public PolicyEvaluator ofForwardedHere(InetAddress bridge) {
+        return fromNode(scope.node(), bridge).ofForwarded();
+    }
+
     /**
      * An evaluator for a recorded connection from a node's bridge, whose address may have changed since. If that node is
      * gone, this one stands in for it.

@@ -72,10 +72,14 @@ public final class BpfProgram implements Closeable {
      * @throws NetlinkException with the verifier's reason, if that refuses the program
      */
     public static BpfProgram load(String name, byte[] instructions) throws NetlinkException {
+        return load(BPF_PROG_TYPE_SCHED_CLS, name, instructions);
+    }
+
+    static BpfProgram load(int type, String name, byte[] instructions) throws NetlinkException {
         int log = DATA + instructions.length;
         BpfCall call = new BpfCall(instructions.length + LOG_BYTES + 1)
                 .bytes(DATA, instructions)
-                .u32(0, BPF_PROG_TYPE_SCHED_CLS)
+                .u32(0, type)
                 .u32(4, instructions.length / INSTRUCTION_BYTES)
                 .pointer(8, DATA)
                 .pointer(16, log + LOG_BYTES)

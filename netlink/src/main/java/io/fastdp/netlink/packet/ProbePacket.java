@@ -10,7 +10,10 @@ import static io.fastdp.netlink.IpProtocols.UDP;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.netlink.LibC;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -127,6 +130,20 @@ public record ProbePacket(
     public byte[] octets() {
         byte[] body = protocol == TCP ? tcp() : datagram();
         return isIpv6() ? ofIpv6(body) : ofIpv4(body);
+    }
+
+    /** The packet in an Ethernet frame, with all checksums. */
+    public byte[] frame(MacAddress from, MacAddress to) {
+        byte[] packet = octets();
+        if (!isIpv6()) {
+            Bytes.putShort(packet, 10, InternetChecksum.finish(InternetChecksum.add(0, packet, 0, IPV4_HEADER)));
+        }
+        ByteBuffer frame = ByteBuffer.allocate(HeaderLengths.ETHERNET_HEADER + packet.length);
+        to.writeTo(frame);
+        from.writeTo(frame);
+        return frame.putShort((short) (isIpv6() ? EtherTypes.IPV6 : EtherTypes.IPV4))
+                .put(packet)
+                .array();
     }
 
     private byte[] ofIpv6(byte[] body) {

@@ -57,6 +57,10 @@ public final class DiagnosticsHelp {
                             harmless probe along that path, and reports at which steps it was seen. Run it as root on
                             the node of SOURCE.""")
                     .text("""
+                            To test a NodePort or a published port, give the address of an outside client, and then the
+                            name or address of this node. The probe enters as if that client had sent it, which needs
+                            Linux 5.18, and the reply goes to the client.""")
+                    .text("""
                             For a multicast group, it shows which interface the sender's routing table chooses, which
                             nodes get a copy, and which containers have joined the group and received the probe.""")
                     .argument(
@@ -73,6 +77,7 @@ public final class DiagnosticsHelp {
                             "The connection fails at its name, its Service, the network or the port, or the group has no subscriber.")
                     .exit(2, "The result is inconclusive, or the command failed.")
                     .example("fastdp trace web db tcp 5432")
+                    .example("fastdp trace 203.0.113.7 node1 tcp 30080")
                     .example("fastdp trace camera 239.1.1.1"),
             describe(Command.DROPS, "CONTAINER", "say why a container's packets are dropped")
                     .text("""

@@ -90,7 +90,9 @@ final class ConnectionReport {
             Predicate<InetAddress> isServiceAddress) {
         ConnectionEndpoint from = ConnectionEndpoint.find(source, evaluator);
         ConnectionReport report = new ConnectionReport(
-                evaluator,
+                nat == DestinationNat.FORWARDED && !from.addresses().isEmpty()
+                        ? evaluator.ofForwardedHere(from.addresses().get(0))
+                        : evaluator,
                 status,
                 from,
                 ConnectionEndpoint.findDestination(destination, from, evaluator),

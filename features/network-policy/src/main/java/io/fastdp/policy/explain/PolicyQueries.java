@@ -59,7 +59,8 @@ public final class PolicyQueries {
         return found.thenApply(why -> new PolicyReport(why.orElse(""), new DnsOutage(why)));
     }
 
-    private record DnsOutage(Optional<String> example) implements JsonRecord {}
+    /** Why the first of the sampled pods cannot resolve names, if none of them can. */
+    public record DnsOutage(Optional<String> example) implements JsonRecord {}
 
     /**
      * Explains whether a connection is possible.

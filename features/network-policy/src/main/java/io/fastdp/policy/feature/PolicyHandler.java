@@ -74,6 +74,9 @@ public record PolicyHandler(PolicyQueries queries, ConnectionHistory history) {
     }
 
     private static DestinationNat nat(ApiRequest request) {
+        if (request.isTrue("forwarded")) {
+            return DestinationNat.FORWARDED;
+        }
         return request.isTrue("service")
                 ? DestinationNat.DONE
                 : request.isTrue("translated") ? DestinationNat.PENDING : DestinationNat.NONE;

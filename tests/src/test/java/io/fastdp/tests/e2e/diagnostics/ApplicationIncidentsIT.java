@@ -195,7 +195,7 @@ class ApplicationIncidentsIT extends IncidentFixture {
         try {
             CommandResult result = scene.trace(NAME, "tcp", 80);
             System.out.println(List.of(incidents) + ": " + result);
-            assertThat(result.status()).as(result::toString).isNotZero();
+            assertThat(result.status()).as(result::toString).isEqualTo(1);
             return (result.output() + result.errors()).lines().limit(2).collect(Collectors.joining(" "));
         } finally {
             Stream.of(incidents).forEach(each -> run(each.repair));

@@ -10,8 +10,10 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.DockerNode;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.Need;
 import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -62,6 +64,25 @@ class DockerIncidentsIT {
         two.docker("pause db");
         assertFirstLine(trace("worker db tcp 80"), 1, "db is paused");
         two.docker("unpause db");
+    }
+
+    @Test
+    @RunsIn(Configuration.MAIN)
+    void publishedPortIsTracedFromAnOutsideClient() {
+        String fromOutside = lab.node(3).address() + " node01 tcp ";
+        one.run("shop", "--network lab --publish 8080:80 --publish 8081:81 --publish 127.0.0.1:8082:80");
+        Await.until(
+                "the server",
+                Lab.COMMAND_LIMIT,
+                () -> trace(fromOutside + 8080).toString(),
+                () -> trace(fromOutside + 8080).succeeded());
+
+        assertFirstLine(trace(fromOutside + 8080), 0, "^an outside client .* arrives, and is answered");
+        assertFirstLine(trace(fromOutside + 8081), 1, "the target port is 81/tcp, and shop listens on 80/tcp");
+        assertFirstLine(trace(fromOutside + 8082), 1, "no rule of this node forwards 8082/tcp");
+
+        one.shell("iptables -I DOCKER-USER -i eth0 -j DROP").orFail();
+        assertFirstLine(trace(fromOutside + 8080), 1, "is lost: .*DOCKER-USER");
     }
 
     @Test

@@ -37,6 +37,7 @@ public final class Checker {
         await(new QuietDoctor(cluster));
         await(new QuietDrops(cluster));
         await(new RecordedFlows(cluster));
+        await(new CorrectTraces(cluster));
         await(new ClosedGateways(cluster));
         await(new ListedMembers(cluster.hosts()));
         await(new ValidInvitation(cluster));
