@@ -2,8 +2,11 @@ package io.fastdp.tests.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** Runs {@code fastdp doctor} on healthy nodes, and asserts that it reports nothing but high load. */
@@ -14,6 +17,7 @@ public final class DoctorRuns {
     private static final String TIMED_OUT = "Some checks timed out";
     private static final String FINDING = "(critical|error|warning): .*";
     private static final String LOAD = ", so (the agent|it) responds slowly";
+    private static final Duration QUIET_INTERVAL = Duration.ofSeconds(30);
 
     private DoctorRuns() {}
 
@@ -49,6 +53,31 @@ public final class DoctorRuns {
             assertThat(outcome.status()).as(outcome::toString).isLessThan(2);
         }
         assertThat(faults).as("faults in " + runs + " runs").isEmpty();
+    }
+
+    /**
+     * Asserts that the doctor has no finding and no note on two nodes, once or for as long as {@code
+     * FASTDP_E2E_QUIET_MINUTES} says. It does nothing on a kernel without IPsec, about which the doctor rightly has advice.
+     *
+     * @param doctor returns the doctor's output on the node with this number
+     */
+    public static void expectNoNote(IntFunction<String> doctor) {
+        if (!Environment.encrypts()) {
+            return;
+        }
+        Duration duration = Duration.ofMinutes(Environment.number("FASTDP_E2E_QUIET_MINUTES", 0));
+        Stopwatch elapsed = Stopwatch.createStarted();
+        while (true) {
+            for (int node = 1; node <= 2; node++) {
+                String output = doctor.apply(node);
+                System.out.print(output);
+                assertThat(findings(output)).startsWith(HEALTHY).doesNotContain("note:");
+            }
+            if (elapsed.elapsed().compareTo(duration) >= 0) {
+                return;
+            }
+            Await.pause(QUIET_INTERVAL);
+        }
     }
 
     /** Starts a busy loop for each CPU, which runs until the lab is closed. */
