@@ -155,7 +155,8 @@ public record Trace(
     private boolean isFromDestination(Observation refusal) {
         InetAddress backend = context.target().address().getAddress();
         // An outside client gets all refusals from this node's address, so their origin shows only before NAT.
-        boolean hasItsAddress = context.source().outside().isPresent() && context.isForService()
+        boolean isTranslated = context.source().outside().isPresent() && context.isForService();
+        boolean hasItsAddress = isTranslated
                 ? observed.observations().stream()
                         .anyMatch(each ->
                                 each.kind() == Kind.REFUSAL && each.sender().equals(backend))

@@ -73,7 +73,7 @@ class ReleaseCostBench {
                 Lab.COMMAND_LIMIT,
                 agent::log,
                 () -> agent.log().contains("connection fully established"));
-        double cpuSeconds = AgentAmongPeers.cpuSeconds(agent);
+        double cpuSeconds = agent.cpuSeconds();
         agent.awaitEstablished("fastdp", 1);
         long begin = System.nanoTime();
         nodes.get(0).run(program.toString(), "status").orFail();
@@ -108,9 +108,9 @@ class ReleaseCostBench {
             TestPod web = cluster.run("web-0");
             change(cluster);
 
-            double before = AgentAmongPeers.cpuSeconds(agent);
+            double before = agent.cpuSeconds();
             change(cluster);
-            double taken = AgentAmongPeers.cpuSeconds(agent) - before;
+            double taken = agent.cpuSeconds() - before;
 
             assertThat(web.reaches(db)).isFalse();
             cluster.allow("db", "web");
