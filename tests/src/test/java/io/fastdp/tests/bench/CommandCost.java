@@ -42,11 +42,7 @@ public record CommandCost(CommandResult result, double seconds, double cpuSecond
 
     /** The CPU time that an agent has used, in user space and in the kernel. */
     public static double cpuSeconds(Agent agent) {
-        return ProcessHandle.of(agent.pid())
-                        .flatMap(process -> process.info().totalCpuDuration())
-                        .orElseThrow()
-                        .toMillis()
-                / 1e3;
+        return agent.cpuTime().toMillis() / 1e3;
     }
 
     /** Records both figures, and returns the command's result. */

@@ -3,6 +3,7 @@ package io.fastdp.tests.bench.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.math.Quantiles;
+import io.fastdp.tests.bench.CommandCost;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
@@ -73,7 +74,7 @@ class ReleaseCostBench {
                 Lab.COMMAND_LIMIT,
                 agent::log,
                 () -> agent.log().contains("connection fully established"));
-        double cpuSeconds = agent.cpuSeconds();
+        double cpuSeconds = CommandCost.cpuSeconds(agent);
         agent.awaitEstablished("fastdp", 1);
         long begin = System.nanoTime();
         nodes.get(0).run(program.toString(), "status").orFail();
@@ -108,9 +109,9 @@ class ReleaseCostBench {
             TestPod web = cluster.run("web-0");
             change(cluster);
 
-            double before = agent.cpuSeconds();
+            double before = CommandCost.cpuSeconds(agent);
             change(cluster);
-            double taken = agent.cpuSeconds() - before;
+            double taken = CommandCost.cpuSeconds(agent) - before;
 
             assertThat(web.reaches(db)).isFalse();
             cluster.allow("db", "web");
