@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -27,16 +28,11 @@ import java.util.stream.Collectors;
 public final class HostBundleParts {
     private static final String UNIT = "fastdp";
     private static final Path SETTINGS = Path.of("/etc/fastdp/fastdp.env");
-    /**
-     * The environment variables that the agent reads. Others are omitted, as they may hold secrets of other programs.
-     */
-    private static final Pattern AGENT_VARIABLES = Pattern.compile(
+    /** The environment variables of the launcher and the manifests. */
+    private static final Pattern OWN_VARIABLES = Pattern.compile(
             "(WEAVE|FASTDP|IPALLOC|KUBE_PEERS|EXTRA_ARGS|EXPECT_NPC|CONN_LIMIT|NO_MASQ|DB_PREFIX|HOST_ROOT"
                     + "|INIT_CONTAINER|JAVA|MALLOC|HOSTNAME).*"
-                    + "|(CHECKPOINT_DISABLE|CNI_CONF|DIRECT_ROUTING|DOCKER_HOST|EBPF|ESP_OFFLOAD|FIXED_RANGE|FLOWS"
-                    + "|ADMIT|ADMIT_ROUTED|DROP_PASSWORD|FORMER_RANGE|HOST_CNI_(BIN|CONF)_DIR"
-                    + "|HTTP_ALLOWED_HOSTS|IPTABLES_BACKEND|IPV6_ONLY|ISOLATE_SUBNETS|MULTICAST_SNOOPING|NAT_TRAVERSAL"
-                    + "|NEXT_PASSWORD_FILE|RESTRICT_API|SECONDARY_NETWORK|SERVICE_CIDRS|SOURCE_GUARD|TUNNEL_RANGE)=.*");
+                    + "|CHECKPOINT_DISABLE|CNI_CONF|HOST_CNI_(BIN|CONF)_DIR|IPV6_ONLY|SERVICE_CIDRS");
 
     private static final Pattern SECRET_FILE =
             Pattern.compile("(?i)(?:password[_-]file|client-key|client-certificate|certificate-authority|tokenfile)"
@@ -89,11 +85,11 @@ public final class HostBundleParts {
 
     /** What an agent in a Kubernetes pod has in place of a systemd unit, the unit's state and an environment file. */
     public record Pod(BundlePart.Source spec, BundlePart.Source status, Map<String, String> environment) {
-        String variables() {
+        String variables(Set<String> flagVariables) {
             return environment.entrySet().stream()
                     .map(variable ->
                             variable.getKey() + "=" + variable.getValue().replace('\n', ' '))
-                    .filter(AGENT_VARIABLES.asMatchPredicate())
+                    .filter(line -> isReadByAgent(line, flagVariables))
                     .sorted()
                     .collect(Collectors.joining("\n", "", "\n"));
         }
@@ -105,8 +101,10 @@ public final class HostBundleParts {
      * @param cniFolder the CNI configuration directory
      * @param recordedLog the log of an agent that does not write to the journal
      * @param pod present if this process runs in the agent's pod
+     * @param flagVariables the names of the environment variables that set flags
      */
-    public static List<BundlePart> service(Path cniFolder, BundlePart.Source recordedLog, Optional<Pod> pod) {
+    public static List<BundlePart> service(
+            Path cniFolder, BundlePart.Source recordedLog, Optional<Pod> pod, Set<String> flagVariables) {
         BundlePart.Source journal = new CommandOutput(
                 "journalctl", "--unit=" + UNIT, "--lines=30000", "--no-pager", "--quiet", "--output=short-precise");
         BundlePart.Source unit = new CommandOutput("systemctl", "cat", UNIT);
@@ -115,15 +113,21 @@ public final class HostBundleParts {
         if (pod.isPresent()) {
             unit = unit.or(pod.get().spec());
             state = state.or(pod.get().status());
-            settings = settings.or(timeout -> pod.get().variables());
+            settings = settings.or(timeout -> pod.get().variables(flagVariables));
         }
         return List.of(
                 new BundlePart("log.txt", journal.or(recordedLog)),
                 new BundlePart("service/unit.txt", true, unit),
                 new BundlePart("service/state.txt", true, state),
                 new BundlePart("service/fastdp.env", true, settings),
-                new BundlePart("service/processes.txt", true, timeout -> agents()),
+                new BundlePart("service/processes.txt", true, timeout -> agents(flagVariables)),
                 new BundlePart("service/cni.txt", true, timeout -> configurations(cniFolder)));
+    }
+
+    /** Other variables are omitted, because they may hold secrets of other programs. */
+    private static boolean isReadByAgent(String assignment, Set<String> flagVariables) {
+        String name = assignment.split("=", 2)[0];
+        return flagVariables.contains(name) || OWN_VARIABLES.matcher(name).matches();
     }
 
     private static BundlePart.Source file(Path path) {
@@ -208,7 +212,7 @@ public final class HostBundleParts {
     }
 
     /** The arguments, environment and thread states of this host's agents, read from /proc in case an agent hangs. */
-    private static String agents() throws IOException {
+    private static String agents(Set<String> flagVariables) throws IOException {
         StringBuilder all = new StringBuilder();
         for (Path process : AgentProcess.folders()) {
             all.append("# ").append(process).append('\n');
@@ -216,7 +220,7 @@ public final class HostBundleParts {
             all.append(readOrEmpty(process.resolve("environ"))
                     .replace('\0', '\n')
                     .lines()
-                    .filter(line -> AGENT_VARIABLES.matcher(line).matches())
+                    .filter(line -> isReadByAgent(line, flagVariables))
                     .collect(Collectors.joining("\n", "\n", "\n\n")));
             all.append(readOrEmpty(process.resolve("status"))).append("\nthread, state, wait channel\n");
             for (Path thread : threads(process)) {

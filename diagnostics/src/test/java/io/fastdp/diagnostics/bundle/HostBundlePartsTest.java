@@ -3,29 +3,19 @@ package io.fastdp.diagnostics.bundle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HostBundlePartsTest {
     @Test
-    void podListsEveryVariableThatSetsAFlagAndNoForeignOne() throws IOException {
-        Map<String, String> environment = new HashMap<>();
-        Pattern.compile("(?m)^\\| `([A-Z_0-9]+)` \\| Sets `--")
-                .matcher(Files.readString(Path.of("../docs/reference/commands.md")))
-                .results()
-                .forEach(row -> environment.put(row.group(1), "1"));
-        List<String> documented =
-                environment.keySet().stream().map(name -> name + "=1").toList();
-        environment.put("DATABASE_LOGIN", "1");
+    void podListsTheAgentsVariablesAndNoForeignOne() {
+        var environment = Map.of("EBPF", "1", "EBPF_TOKEN", "x", "WEAVE_MTU", "1400", "DATABASE_LOGIN", "x");
 
-        String listed = new HostBundleParts.Pod(timeout -> "", timeout -> "", environment).variables();
+        String listed = new HostBundleParts.Pod(timeout -> "", timeout -> "", environment).variables(Set.of("EBPF"));
 
-        assertThat(listed.lines()).contains("EBPF=1").containsExactlyInAnyOrderElementsOf(documented);
+        assertThat(listed.lines()).containsExactly("EBPF=1", "WEAVE_MTU=1400");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.fastdp.feature.flag.Flag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,14 +39,29 @@ class FeatureListsTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("io.fastdp.agent.feature.Features#variables")
-    void weaveScriptKnowsTheVariableAndWhetherTheFlagHasAValue(Flag flag) throws IOException {
+    @Test
+    void weaveScriptHasTheCurrentListsOfVariablesAndSwitches() throws IOException {
         String script = Files.readString(Path.of("../agent/src/dist/bin/weave"));
+        Stream<String> switches = Features.allFlags().stream()
+                .filter(flag -> flag.kind() == Flag.Kind.SWITCH)
+                .map(Flag::dashed);
 
-        assertThat(script).containsPattern(" " + flag.name() + "[ ;]");
-        String pattern = flag.dashed().startsWith("--no-") ? "--no-*" : flag.dashed();
-        assertThat(script.contains(pattern + " |")).isEqualTo(flag.kind() == Flag.Kind.SWITCH);
+        String current = withList(
+                withList(script, "switches", switches),
+                "feature_variables",
+                Features.variables().map(Flag::name));
+        Files.writeString(Files.createDirectories(Path.of("target")).resolve("weave"), current);
+
+        assertThat(script)
+                .withFailMessage("The script weave does not match the flags. This test has written the current one;"
+                        + " to use it, run: cat tests/target/weave >agent/src/dist/bin/weave")
+                .isEqualTo(current);
+    }
+
+    private static String withList(String script, String name, Stream<String> words) {
+        String assignment = "(?m)^" + name + "=.*$";
+        assertThat(script).containsPattern(assignment);
+        return script.replaceFirst(assignment, words.collect(Collectors.joining(" ", name + "='", "'")));
     }
 
     @ParameterizedTest

@@ -185,7 +185,10 @@ public final class BundleCommand {
         parts.add(new BundlePart("findings.txt", timeout -> findings(options.option(Option.DB_PREFIX), timeout)));
         parts.add(new BundlePart("events.txt", timeout -> events(options.option(Option.DB_PREFIX), LogLevel.DEBUG)));
         parts.addAll(HostBundleParts.service(
-                cniFolderOfNode(), timeout -> events(options.option(Option.DB_PREFIX), LogLevel.INFO), pod()));
+                cniFolderOfNode(),
+                timeout -> events(options.option(Option.DB_PREFIX), LogLevel.INFO),
+                pod(),
+                LaunchVariable.names()));
         parts.add(new BundlePart("kernel/datapath.txt", timeout -> datapath("show")));
         parts.add(new BundlePart("kernel/flows.txt", timeout -> {
             requireSmallCluster(timeout.dividedBy(2));

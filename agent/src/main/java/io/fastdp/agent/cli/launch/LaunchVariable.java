@@ -8,6 +8,8 @@ import io.fastdp.feature.flag.LaunchFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An environment variable that provides the default of a launch flag. */
@@ -58,6 +60,10 @@ public record LaunchVariable(String name, Flag flag) {
                 new LaunchVariable("IPTABLES_BACKEND", LaunchFlag.HOST_RULES));
         return Stream.concat(general, Features.variables().map(LaunchVariable::of))
                 .toList();
+    }
+
+    public static Set<String> names() {
+        return all().stream().map(LaunchVariable::name).collect(Collectors.toUnmodifiableSet());
     }
 
     /** Applies each non-empty variable as the default of its flag. */
