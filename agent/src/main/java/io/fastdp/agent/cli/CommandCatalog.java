@@ -52,7 +52,7 @@ final class CommandCatalog {
         List<CommandHelp> commands = new ArrayList<>();
         for (CommandHelp command : builtIn) {
             int position = commands.size();
-            commands.add(command);
+            commands.add(Features.extend(command));
             for (FeatureCommands.Listed each : added) {
                 if (each.neighbour().equals(command.command())) {
                     commands.add(each.isAfter() ? commands.size() : position++, each.help());

@@ -10,6 +10,7 @@ import io.fastdp.ebpf.CacheFeature;
 import io.fastdp.feature.Feature;
 import io.fastdp.feature.FeatureCommands;
 import io.fastdp.feature.FeatureDiagnostics;
+import io.fastdp.feature.cli.CommandHelp;
 import io.fastdp.feature.cli.UsageException;
 import io.fastdp.feature.flag.Flag;
 import io.fastdp.feature.flag.FlagException;
@@ -114,6 +115,15 @@ public final class Features {
         return ALL.stream()
                 .flatMap(feature -> feature.commands().help().stream())
                 .toList();
+    }
+
+    /** Returns the help of a built-in command with what all features add to it. */
+    public static CommandHelp extend(CommandHelp builtIn) {
+        CommandHelp help = builtIn;
+        for (Feature<?, ?> feature : ALL) {
+            help = feature.commands().extend(help);
+        }
+        return help;
     }
 
     /** Runs a call and returns its exit status; empty if no feature takes it. */

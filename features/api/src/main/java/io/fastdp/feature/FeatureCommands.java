@@ -54,6 +54,11 @@ public interface FeatureCommands {
         return List.of();
     }
 
+    /** Returns the help of a built-in command with what this feature adds to that command. */
+    default CommandHelp extend(CommandHelp builtIn) {
+        return builtIn;
+    }
+
     /** Runs a call and returns its exit status. Returns empty, and prints nothing, if the call is not this feature's. */
     OptionalInt run(String command, List<String> arguments, Context context) throws UsageException, IOException;
 }

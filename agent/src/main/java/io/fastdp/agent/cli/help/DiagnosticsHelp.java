@@ -19,9 +19,8 @@ public final class DiagnosticsHelp {
                     .text("""
                             A line that starts with `note:` is advice, and does not change the exit status. You get one
                             if this node has refused a host with an unknown address, if the nodes run different
-                            versions, if this node could use `--direct-routing`, `--ebpf` or `--multicast-snooping`, if
-                            `--ebpf` has no effect although the kernel supports it, or if nodes are sent all multicast
-                            groups despite snooping. With a password, a note may also suggest `--esp-offload`.""")
+                            versions, if a flag would speed up this node's traffic, or if such a flag lacks its
+                            effect.""")
                     .exit(0, "No fault was found.")
                     .exit(1, "At least one fault was found.")
                     .exit(2, "The check could not be run."),
@@ -35,14 +34,8 @@ public final class DiagnosticsHelp {
                             packet loss in each direction, and the throughput of a few pairs. One run tests at most 200
                             nodes.""")
                     .text("""
-                            It also tests multicast. The endpoints join a random group, each sends a few datagrams, and
-                            each must receive those of the others once. With `--multicast-snooping`, it checks that
-                            nodes without a subscriber get no copy. It uses UDP port 6798, so real subscribers on other
-                            ports see nothing. A node with `--allow-mcast=false` sends nothing, which is not a fault.""")
-                    .text("""
-                            A node that is down or cut off counts as not tested until its addresses are reclaimed. A release
-                            without the multicast test counts as not tested only with `--group`. With direct routing, the
-                            table describes the direct paths, and a further line covers the tunnels.""")
+                            A node that is down or cut off counts as not tested until its addresses are reclaimed. With
+                            direct routing, the table describes the direct paths, and a further line covers the tunnels.""")
                     .text("""
                             Containers reach other networks through their node's own address in the container network.
                             Kubernetes nodes have such an address, and other hosts get one from `fastdp expose`. On
@@ -60,14 +53,10 @@ public final class DiagnosticsHelp {
                             To test a NodePort or a published port, give the address of an outside client, and then the
                             name or address of this node. The probe enters as if that client had sent it, which needs
                             Linux 5.18, and the reply goes to the client.""")
-                    .text("""
-                            For a multicast group, it shows which interface the sender's routing table chooses, which
-                            nodes get a copy, and which containers have joined the group and received the probe.""")
                     .argument(
                             "SOURCE, DESTINATION",
                             ContainerHelp.CONTAINER
                                     + " It can also be an IP address, a workload such as `deploy/api`, or `NAME@HOST`. DESTINATION can be any name that SOURCE can look up.")
-                    .argument("GROUP", "An IPv4 or IPv6 multicast address.")
                     .argument("tcp|udp PORT", """
                             The protocol and destination port of the probe. Default: a ping, or for a group UDP port 9
                             (discard).""")
@@ -77,8 +66,7 @@ public final class DiagnosticsHelp {
                             "The connection fails at its name, its Service, the network or the port, or the group has no subscriber.")
                     .exit(2, "The result is inconclusive, or the command failed.")
                     .example("fastdp trace web db tcp 5432")
-                    .example("fastdp trace 203.0.113.7 node1 tcp 30080")
-                    .example("fastdp trace camera 239.1.1.1"),
+                    .example("fastdp trace 203.0.113.7 node1 tcp 30080"),
             describe(Command.DROPS, "CONTAINER", "say why a container's packets are dropped")
                     .text("""
                             Watches the real traffic of a container, and prints a line for each cause of dropped packets,

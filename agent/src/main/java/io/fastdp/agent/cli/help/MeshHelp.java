@@ -24,16 +24,10 @@ public final class MeshHelp {
                     .subcommand("ipam", """
                             Show how the address range is divided among the nodes. IPAM stands for IP address
                             management.""")
-                    .subcommand("dns", "List the DNS names of the containers on all nodes.")
-                    .subcommand("multicast [GROUP]", """
-                            List the multicast groups with their subscribers, and the nodes that are sent all groups.
-                            With a group's address, list the subscribers and nodes of that group. The agent must run
-                            with `--multicast-snooping`.""")
                     .exit(0, "The state was shown.")
                     .exit(1, "No agent answers, the agent is not ready, or the command failed for another reason.")
                     .exit(4, "The topic is `ipam`, and this agent allocates no addresses.")
-                    .example("fastdp status connections")
-                    .example("fastdp status multicast 239.1.1.1"),
+                    .example("fastdp status connections"),
             describe(Command.NODES, "", "list all hosts and their health")
                     .text("""
                             Prints one line for each member of the network, including the absent ones. Any member

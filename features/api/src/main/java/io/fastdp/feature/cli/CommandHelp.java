@@ -47,6 +47,15 @@ public record CommandHelp(
         return command.toString();
     }
 
+    /** Continues this description. */
+    public Builder toBuilder() {
+        Builder builder = new Builder(command, headline, summary);
+        builder.paragraphs.addAll(paragraphs);
+        sections.forEach((title, entries) -> builder.sections.put(title, new ArrayList<>(entries)));
+        builder.examples.addAll(examples);
+        return builder;
+    }
+
     /** The words that may follow the command's name. */
     public List<String> subcommands() {
         return sections.getOrDefault(SUBCOMMANDS, List.of()).stream()

@@ -48,6 +48,15 @@ final class DnsCommands implements FeatureCommands {
     }
 
     @Override
+    public CommandHelp extend(CommandHelp builtIn) {
+        return builtIn.command() == Command.STATUS
+                ? builtIn.toBuilder()
+                        .subcommand("dns", "List the DNS names of the containers on all nodes.")
+                        .build()
+                : builtIn;
+    }
+
+    @Override
     public List<Listed> help() {
         return Lists.transform(
                 CommandHelp.listOf(

@@ -8,8 +8,6 @@ import io.fastdp.feature.FeatureCommands;
 import io.fastdp.feature.FeatureContext;
 import io.fastdp.feature.FeatureDiagnostics;
 import io.fastdp.feature.Node;
-import io.fastdp.feature.cli.Command;
-import io.fastdp.feature.cli.UsageException;
 import io.fastdp.feature.flag.FeatureFlag;
 import io.fastdp.feature.flag.Flag;
 import io.fastdp.feature.flag.FlagReader;
@@ -25,15 +23,11 @@ import io.fastdp.multicast.status.MulticastFormatter;
 import io.fastdp.multicast.status.MulticastHandler;
 import io.fastdp.multicast.status.MulticastMetrics;
 import io.fastdp.multicast.status.MulticastReport;
-import io.fastdp.multicast.status.MulticastStatusCommand;
-import io.fastdp.multicast.trace.GroupTraceCommand;
 import io.fastdp.netlink.NetlinkException;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,7 +94,7 @@ public final class MulticastFeature implements Feature<MulticastFeature.Settings
 
     @Override
     public FeatureCommands commands() {
-        return MulticastFeature::run;
+        return new MulticastCommands();
     }
 
     @Override
@@ -111,18 +105,6 @@ public final class MulticastFeature implements Feature<MulticastFeature.Settings
     @Override
     public List<MetricSnapshot> metrics(MulticastStatus status) {
         return MulticastMetrics.of(status);
-    }
-
-    private static OptionalInt run(String command, List<String> arguments, FeatureCommands.Context context)
-            throws UsageException, IOException {
-        if (command.equals(Command.STATUS.toString()) && MulticastStatusCommand.handles(arguments)) {
-            return OptionalInt.of(
-                    new MulticastStatusCommand(context.agent(), context.containersOfNode(), context.console())
-                            .run(arguments));
-        }
-        return command.equals(Command.TRACE.toString())
-                ? new GroupTraceCommand(context).run(arguments)
-                : OptionalInt.empty();
     }
 
     private static Instance<MulticastStatus> start(FeatureContext context, Node node) {
