@@ -28,7 +28,7 @@ public final class DoctorRuns {
 
     public static String findings(String output) {
         String found = output.replaceFirst("^" + TIMED_OUT, HEALTHY + " but timeouts");
-        String others = found.replaceAll("(?m)^warning: .*" + LOAD + ".*\\R(?: {4}.*\\R)*", "");
+        String others = found.replaceAll("(?m)^warning: .*" + LOAD + ".*(?:\\R {4}.*)*\\R?", "");
         boolean onlyLoad = !others.equals(found) && (others.isEmpty() || others.startsWith("note: "));
         return onlyLoad ? HEALTHY + "\n" + others : others;
     }

@@ -106,6 +106,12 @@ class HostChangesIT {
             assertThat(cluster.agent(2).connections()).contains(HostChange.secondAddress(node));
             datagrams.awaitArrival();
 
+            // The peer remembers the translated address, and would otherwise dial both.
+            node.run(
+                            "nft",
+                            "table ip second { chain c { type filter hook input priority 0; ip daddr %s tcp dport 6783 drop; }; }"
+                                    .formatted(HostChange.secondAddress(node)))
+                    .orFail();
             reconnect(cluster, cluster.node(2));
             assertThat(cluster.agent(2).connections()).containsPattern(node.address() + ":6783 +established");
             datagrams.awaitArrival();

@@ -48,18 +48,23 @@ class HostFirewallIT {
             aServiceAnswersAsItself(node, pod);
             podReachesTheOutsideMasqueraded(outside, pod, agent);
             theOutsideReachesThePodAsItself(node, outside, pod);
-            // Without nftables, the guard of the members' ports adds the exposed address here some seconds later.
-            Await.until(
-                    "complete rules",
-                    LIMIT,
-                    () -> rules(node),
-                    () -> !rules(node).contains("FASTDP-PORTS") || rules(node).contains("-d " + gateway + "/32"));
+            awaitGuardOf(node, gateway);
             aFlushIsRepaired(node, agent, pod, outside);
             aHeldLockDelaysOnlyRules(node, agent, pod, outside);
+            awaitGuardOf(node, "10.64.0.1");
             Agent next = aRestartExposesTheSame(node, agent);
             anAgentWithoutItsRingKeepsTheOwnedRanges(node, next);
             aResetLeavesNothing(node);
         }
+    }
+
+    /** Without nftables, the guard of the members' ports adds an exposed address to the rules some seconds later. */
+    private static void awaitGuardOf(Node node, String exposed) {
+        Await.until(
+                "complete rules",
+                LIMIT,
+                () -> rules(node),
+                () -> !rules(node).contains("FASTDP-PORTS") || rules(node).contains("-d " + exposed + "/32"));
     }
 
     private static void prepare(Node node) {

@@ -287,12 +287,14 @@ final class TrafficNetwork implements AutoCloseable {
                 .toList();
     }
 
+    /** The kernel lists an element twice if a packet adds another one during the listing. */
     private static Map<Integer, Integer> packetsByPort(KubernetesNode node, String set) {
         String listing =
                 node.node().run("nft", "list set inet host " + set).orFail().output();
         return COUNTED.matcher(listing)
                 .results()
-                .collect(toMap(found -> Integer.valueOf(found.group(1)), found -> Integer.valueOf(found.group(2))));
+                .collect(toMap(
+                        found -> Integer.valueOf(found.group(1)), found -> Integer.valueOf(found.group(2)), Math::max));
     }
 
     /** The lower value that a metric has on the two nodes. */
