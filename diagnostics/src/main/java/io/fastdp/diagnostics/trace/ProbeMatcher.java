@@ -37,6 +37,12 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
     private static final int ECHO_REQUEST = 8;
     private static final int ECHO_REPLY_V6 = 129;
     private static final int ECHO_REQUEST_V6 = 128;
+    private static final int DESTINATION_UNREACHABLE = 3;
+    private static final int CODE_HOST = 1;
+    private static final int CODE_PORT = 3;
+    private static final int DESTINATION_UNREACHABLE_V6 = 1;
+    private static final int CODE_ADDRESS_V6 = 3;
+    private static final int CODE_PORT_V6 = 4;
 
     /** The relation of a captured packet to the probe. The JSON output of a trace contains these names. */
     enum Kind {
@@ -50,13 +56,33 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
         UNSEALED
     }
 
+    /** What an ICMP error says about the probe. */
+    enum IcmpError {
+        /** The packet is no ICMP error. */
+        NONE,
+        PORT_UNREACHABLE,
+        /** A host on the path could not resolve the next hop's MAC address. */
+        HOST_UNREACHABLE,
+        OTHER;
+
+        static IcmpError of(boolean isIpv6, int type, int code) {
+            if (type != (isIpv6 ? DESTINATION_UNREACHABLE_V6 : DESTINATION_UNREACHABLE)) {
+                return OTHER;
+            }
+            if (code == (isIpv6 ? CODE_PORT_V6 : CODE_PORT)) {
+                return PORT_UNREACHABLE;
+            }
+            return code == (isIpv6 ? CODE_ADDRESS_V6 : CODE_HOST) ? HOST_UNREACHABLE : OTHER;
+        }
+    }
+
     /**
      * A captured packet that is related to the probe.
      *
      * @param sender the source address of the innermost packet
      * @param receiver its destination, with port 0 if the protocol has no ports
      */
-    record Found(Kind kind, InetAddress sender, InetSocketAddress receiver) {}
+    record Found(Kind kind, InetAddress sender, InetSocketAddress receiver, IcmpError error) {}
 
     /** Returns a socket filter that accepts only candidates for such packets. */
     SocketFilter filter() {
@@ -121,7 +147,10 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
         if (kind.isPresent()) {
             boolean hasPort = protocol == IpProtocols.TCP || protocol == IpProtocols.UDP;
             int port = hasPort ? half(octets, body + 2) : 0;
-            return Optional.of(new Found(kind.get(), sender, new InetSocketAddress(receiver, port)));
+            IcmpError error = kind.get() == Kind.REFUSAL && !hasPort
+                    ? IcmpError.of(isIpv6, octets[body], octets[body + 1])
+                    : IcmpError.NONE;
+            return Optional.of(new Found(kind.get(), sender, new InetSocketAddress(receiver, port), error));
         }
         return betweenNodes(octets, protocol, body, sender, receiver);
     }
@@ -132,8 +161,11 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
         boolean isFromPeer = peer.filter(sender::equals).isPresent();
         if (peer.isPresent()
                 && (protocol == ESP || (isUdp && half(octets, body + (isFromPeer ? 2 : 0)) == sleevePort))) {
-            return Optional.of(
-                    new Found(isFromPeer ? Kind.UNSEALED : Kind.SEALED, sender, new InetSocketAddress(receiver, 0)));
+            return Optional.of(new Found(
+                    isFromPeer ? Kind.UNSEALED : Kind.SEALED,
+                    sender,
+                    new InetSocketAddress(receiver, 0),
+                    IcmpError.NONE));
         }
         if (!isUdp) {
             return Optional.empty();

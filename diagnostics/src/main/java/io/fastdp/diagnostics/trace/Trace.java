@@ -6,6 +6,7 @@ import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.diagnostics.report.GuestReport;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.ObservedPath.Observation;
+import io.fastdp.diagnostics.trace.ProbeMatcher.IcmpError;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Kind;
 import io.fastdp.diagnostics.trace.RemoteTrace.Row;
 import io.fastdp.diagnostics.trace.StepCounters.Span;
@@ -135,7 +136,7 @@ public record Trace(
                 return Outcome.ANSWERED;
             }
             // The source's own kernel sends an ICMP error if neighbour resolution fails.
-            if (answer.get().sender().equals(context.question().source())) {
+            if (answer.get().sender().equals(context.question().source()) || isUnresolvedBackend(answer.get())) {
                 return Outcome.LOST;
             }
             return isFromDestination(answer.get()) ? Outcome.REFUSED_BY_END : Outcome.REJECTED;
@@ -151,6 +152,20 @@ public record Trace(
         return leaves ? Outcome.LEFT : Outcome.LOST;
     }
 
+    /** NAT gives the node's error about a Service's backend the Service's address as its sender. */
+    private boolean isUnresolvedBackend(Observation refusal) {
+        return refusal.found().error() == IcmpError.HOST_UNREACHABLE
+                && context.isForService()
+                && !hasArrived()
+                && !isStoppedByRule();
+    }
+
+    private boolean isStoppedByRule() {
+        return end().flatMap(TraceStep::counter)
+                .filter(StepCounters.Counter::isOfRules)
+                .isPresent();
+    }
+
     /** Returns whether the destination has sent a refusal, and not a firewall or router that may use the same address. */
     private boolean isFromDestination(Observation refusal) {
         InetAddress backend = context.target().address().getAddress();
@@ -162,12 +177,11 @@ public record Trace(
                                 each.kind() == Kind.REFUSAL && each.sender().equals(backend))
                 : refusal.sender().equals(context.question().destination())
                         || refusal.sender().equals(backend);
-        boolean isStoppedByRule = end().flatMap(TraceStep::counter)
-                .filter(StepCounters.Counter::isOfRules)
-                .isPresent();
+        IcmpError error = refusal.found().error();
+        boolean isLikeClosedPort = error == IcmpError.NONE || error == IcmpError.PORT_UNREACHABLE;
         return hasItsAddress
                 && !context.isForServiceWithoutEndpoints()
-                && (hasArrived() || (context.target().pod().isEmpty() && !isStoppedByRule));
+                && (hasArrived() || (context.target().pod().isEmpty() && isLikeClosedPort && !isStoppedByRule()));
     }
 
     private Optional<CapturePoint> lastPlace() {

@@ -10,6 +10,7 @@ import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.HostFault;
 import io.fastdp.diagnostics.rpc.RpcFormats;
+import io.fastdp.diagnostics.trace.ProbeMatcher.IcmpError;
 import io.fastdp.diagnostics.trace.StepCounters.Counter;
 import io.fastdp.diagnostics.trace.TraceContext.Agent;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
@@ -370,11 +371,13 @@ class PredictedPathTest {
                 List.of(
                         new ObservedPath.Observation(
                                 new CapturePoint(CapturePoint.Site.DESTINATION, "eth0", false),
-                                new ProbeMatcher.Found(ProbeMatcher.Kind.THERE, WEB, new InetSocketAddress(NEAR, 80)),
+                                new ProbeMatcher.Found(
+                                        ProbeMatcher.Kind.THERE, WEB, new InetSocketAddress(NEAR, 80), IcmpError.NONE),
                                 Instant.EPOCH),
                         new ObservedPath.Observation(
                                 new CapturePoint(CapturePoint.Site.SOURCE, "eth0", false),
-                                new ProbeMatcher.Found(answer, NEAR, new InetSocketAddress(WEB, 61_000)),
+                                new ProbeMatcher.Found(
+                                        answer, NEAR, new InetSocketAddress(WEB, 61_000), IcmpError.NONE),
                                 Instant.EPOCH)),
                 Optional.empty());
         StepCounters none = new StepCounters(

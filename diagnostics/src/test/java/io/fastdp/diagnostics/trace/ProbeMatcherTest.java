@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.diagnostics.trace.ProbeMatcher.IcmpError;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Kind;
 import io.fastdp.mesh.testing.Fuzzing;
 import io.fastdp.netlink.IpProtocols;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProbeMatcherTest {
@@ -102,24 +104,27 @@ class ProbeMatcherTest {
                 .containsOnly(new ProbeMatcher.Found(
                         Kind.THERE,
                         InetAddresses.forString("fd00::1"),
-                        new InetSocketAddress("fd00::2", protocol == IpProtocols.ICMP ? 0 : 80)));
+                        new InetSocketAddress("fd00::2", protocol == IpProtocols.ICMP ? 0 : 80),
+                        IcmpError.NONE));
     }
 
-    @Test
-    void icmpv6ErrorIsARefusal() {
+    @ParameterizedTest
+    @CsvSource({"1, OTHER", "3, HOST_UNREACHABLE", "4, PORT_UNREACHABLE"})
+    void icmpv6ErrorIsARefusal(byte code, IcmpError error) {
         ProbePacket probe = probeOfIpv6(IpProtocols.TCP);
         byte[] complaint = ByteBuffer.allocate(14 + 48 + 60)
                 .putShort(12, (short) 0x86dd)
                 .put(14, (byte) 0x60)
                 .put(14 + 6, (byte) IpProtocols.ICMPV6)
                 .put(14 + 40, (byte) 1)
+                .put(14 + 41, code)
                 .put(14 + 48, probe.octets())
                 .array();
 
-        assertThat(new ProbeMatcher(probe, Optional.empty(), SLEEVE)
-                        .find(complaint)
-                        .map(ProbeMatcher.Found::kind))
-                .contains(Kind.REFUSAL);
+        assertThat(new ProbeMatcher(probe, Optional.empty(), SLEEVE).find(complaint))
+                .get()
+                .extracting(ProbeMatcher.Found::kind, ProbeMatcher.Found::error)
+                .containsExactly(Kind.REFUSAL, error);
     }
 
     @Test

@@ -232,6 +232,15 @@ class ApplicationIncidentsIT extends IncidentFixture {
         assertThat(diagnose(incident)).containsPattern(incident.diagnosis);
     }
 
+    /** The node gives up on the backend's address while the trace still waits, and its error has the Service's address. */
+    @Test
+    void hostUnreachableFromAServiceIsNoClosedPort() {
+        String interval = "node01 sysctl -qw net.ipv4.neigh.weave.retrans_time_ms=";
+        scene.fault(interval + 50, interval + 1000);
+
+        faultIsNamedAlsoUnderADefaultDenial(Incident.DEAD_KUBE_PROXY);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void oneOfTwoFaultsIsNamed(boolean isDenied) {
