@@ -52,6 +52,8 @@
     <shade.skip>false</shade.skip>
 
     <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <!-- The version that jnr-ffi brings. -->
+    <asm.version>9.11.1</asm.version>
     <jffi.version>1.4.7</jffi.version>
     <netty.version>4.2.21.Final</netty.version>
     <jackson.version>2.22.4</jackson.version>
@@ -241,6 +243,21 @@
         <groupId>com.github.jnr</groupId>
         <artifactId>jnr-ffi</artifactId>
         <version>${jnr-ffi.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-commons</artifactId>
+        <version>${asm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-tree</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <!-- Below jnr-ffi, of the version that it brings: calls without boxing. -->

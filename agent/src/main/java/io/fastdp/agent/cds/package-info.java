@@ -1,4 +1,4 @@
-/** The build's training run for class data sharing (CDS), which runs agents on simulated kernels. */
+/** The steps of the build that prepare class data sharing (CDS): desugaring, and a training run of agents on simulated kernels. */
 @NullMarked
 package io.fastdp.agent.cds;
 
