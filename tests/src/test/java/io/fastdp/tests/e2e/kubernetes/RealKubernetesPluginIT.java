@@ -43,7 +43,6 @@ class RealKubernetesPluginIT {
                 sed 's/"schedule"/"concurrencyPolicy": "Forbid", &/' | kubectl create -f -
             until kubectl -n shop get pods -o name | grep -q backup; do sleep 1; done
             kubectl -n shop expose pod db --port=5432 --target-port=15432
-            kubectl -n shop expose pod db --name=public --type=NodePort --port=15432 --overrides='{"spec": {"ports": [{"port": 15432, "nodePort": 30432}]}}'
             kubectl -n shop expose pod db --name=peers --cluster-ip=None
             kubectl -n shop create service clusterip empty --tcp=80,443
             kubectl -n shop wait --timeout=3m --for=condition=Ready pod --all
@@ -113,7 +112,6 @@ class RealKubernetesPluginIT {
             events --since 1h                        | 0 | INFO
             version                                  | 0 | fastdp \\d
             trace web svc/empty                      | 2 | ports of the Service shop/empty: 80/tcp 443/tcp
-            trace 172.17.0.12 172.17.0.11 tcp 30432 --node node01 | 1 | an outside client.*is lost: .*shop/only-web.*forwards it to shop/db
             trace web 10.96.0.1                      | 2 | is in a Service range
             trace web db.shop.svc.cluster.local      | 1 | targetPort is 15432/tcp
             trace web other -v 1 --as-uid=7          | 0 | is answered

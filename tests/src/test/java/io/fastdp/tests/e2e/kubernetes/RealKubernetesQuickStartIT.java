@@ -2,6 +2,7 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -13,6 +14,7 @@ import io.fastdp.tests.lab.manual.EncryptedPing;
 import io.fastdp.tests.lab.manual.Page;
 import io.fastdp.tests.lab.manual.Terminal;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.Need;
 import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
@@ -60,6 +62,25 @@ class RealKubernetesQuickStartIT {
                 ping -> workstation.paste("kubectl exec client -- %s %s".formatted(ping, web)));
         DoctorRuns.expectNoNote(node -> workstation.paste(
                 "deploy/kubectl-fastdp doctor --timeout=2m --node node0" + node + " 2>/dev/null || true"));
+        if (Environment.configuration() == Configuration.MAIN) {
+            traceNodePort();
+        }
+    }
+
+    /** The probe needs live test runs of XDP programs, which the kernels of some build machines refuse. */
+    private void traceNodePort() {
+        String port = workstation
+                .paste("kubectl expose pod web --type=NodePort --port=9 -o jsonpath='{.spec.ports[0].nodePort}'")
+                .strip();
+        String trace = "deploy/kubectl-fastdp trace %s %s tcp %s --node node01 2>&1 || true"
+                .formatted(lab.node(2).address(), lab.node(1).address(), port);
+        Await.until(
+                "a probe that passes kube-proxy's rules",
+                Lab.COMMAND_LIMIT,
+                () -> workstation.paste(trace),
+                () -> workstation
+                        .paste(trace)
+                        .matches("(?s).*an outside client.*arrives.*forwards it to default/web.*"));
     }
 
     @Thorough
