@@ -21,6 +21,9 @@ import java.util.TreeMap;
  */
 public record AllocatedAddresses(
         Map<String, List<Cidr>> byIdentifier, List<FixedAddress> fixed, List<Reserved> reserved) {
+    /** The name under which a shared gateway is reserved. */
+    private static final String GATEWAY = "fastdp:gateway";
+
     /** An address that all nodes keep for a name. */
     public record Reserved(String addr, String name) implements JsonRecord {}
 
@@ -55,6 +58,14 @@ public record AllocatedAddresses(
     /** The identifier's addresses, in the order of their allocation. */
     public List<Cidr> of(String identifier) {
         return byIdentifier.getOrDefault(identifier, List.of());
+    }
+
+    /** The shared gateways, which every node answers although no interface has their addresses. */
+    public List<Inet4Address> gateways() {
+        return reserved.stream()
+                .filter(each -> each.name().equals(GATEWAY))
+                .map(each -> Cidr.parseAddress(each.addr()))
+                .toList();
     }
 
     /** Returns the identifier that owns the address. */

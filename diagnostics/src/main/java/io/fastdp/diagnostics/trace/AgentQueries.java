@@ -10,6 +10,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.AllocatedAddresses;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.diagnostics.report.NatReport;
@@ -100,6 +101,17 @@ final class AgentQueries {
                 .flatMap(fixed -> fixed.pods().stream())
                 .filter(each -> wanted.contains(each.address()))
                 .toList();
+    }
+
+    /** Returns the IPv4 and IPv6 addresses of the shared gateways. Only a network with a fixed range has any. */
+    Set<InetAddress> sharedGateways() throws IOException {
+        if (report.flatMap(AgentReport::fixedRange).isEmpty()) {
+            return Set.of();
+        }
+        return AllocatedAddresses.read(agent.get("/ip").body()).gateways().stream()
+                .flatMap(each -> Stream.<InetAddress>concat(
+                        Stream.of(each), ipv6Range().map(range -> range.derive(each)).stream()))
+                .collect(Collectors.toSet());
     }
 
     /** The nickname of the destination's node, if that is not in the mesh. Once its endpoints have expired, the ring tells. */

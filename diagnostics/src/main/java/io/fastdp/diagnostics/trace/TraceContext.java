@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.trace;
 
+import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
@@ -110,7 +111,11 @@ record TraceContext(
             boolean isRunning,
             InetAddress address,
             Optional<MacAddress> mac,
-            Optional<InetAddress> source) {}
+            Optional<InetAddress> source) {
+        Hop withoutMac() {
+            return new Hop(device, isRunning, address, Optional.empty(), source);
+        }
+    }
 
     /**
      * The actual destination of the connection.
@@ -161,6 +166,24 @@ record TraceContext(
         Host withReplyFault(Optional<HostFault> fault) {
             return new Host(
                     name, bridge, links, own, ports, neighbours, hop, refusal, fault, filtersBridge, flow, hasDatapath);
+        }
+
+        /** Returns a copy that also counts these addresses as its own. */
+        Host answeringAt(Set<InetAddress> more) {
+            Set<InetAddress> all = Set.copyOf(Sets.union(own, more));
+            return new Host(
+                    name,
+                    bridge,
+                    links,
+                    all,
+                    ports,
+                    neighbours,
+                    hop,
+                    refusal,
+                    replyFault,
+                    filtersBridge,
+                    flow,
+                    hasDatapath);
         }
 
         /** Returns whether the datapath itself serves as the bridge. */

@@ -168,17 +168,21 @@ final class TraceContextReader implements Closeable {
                             + " is no container of this node ('fastdp ps --names' lists them); for an outside client, run this on"
                             + " the node to which it connects, and give that node's address and the NodePort or published port");
         }
+        // The bridge hands the frames for a shared gateway to the host, as if they had the bridge's MAC address.
+        Set<InetAddress> gateways = source.pod().isPresent() ? agent.sharedGateways() : Set.of();
         Optional<TraceContext.Hop> podHop = source.pod().isPresent()
                 ? HostReader.hop(source.pod().get(), Optional.of(question.source()), question.destination())
+                        .map(hop -> gateways.contains(hop.address()) ? hop.withoutMac() : hop)
                 : Optional.empty();
         Host seen = host.host(
-                agent.nodeName(),
-                source.pod(),
-                outside.map(OutsideClient::device),
-                outside.isPresent() ? Optional.empty() : Optional.of(question.source()),
-                address,
-                question.source(),
-                podHop);
+                        agent.nodeName(),
+                        source.pod(),
+                        outside.map(OutsideClient::device),
+                        outside.isPresent() ? Optional.empty() : Optional.of(question.source()),
+                        address,
+                        question.source(),
+                        podHop)
+                .answeringAt(gateways);
         TraceContext.Agent agentView = locate(seen, address);
         TraceContext context = new TraceContext(
                 question,

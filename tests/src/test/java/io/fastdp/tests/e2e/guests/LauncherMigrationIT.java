@@ -202,6 +202,33 @@ class LauncherMigrationIT {
 
     @Test
     @Thorough
+    void traceFollowsTheSharedGatewayToTheHost() throws IOException {
+        cluster.start("IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+        String pod = cluster.launch(1).name();
+        TestPod gateway = TestPod.existing(cluster.lab(), "gateway", GATEWAY + "/12");
+
+        for (String destination : List.of(
+                cluster.lab().ownAddress(),
+                GATEWAY,
+                gateway.withDerivedIpv6(Lab.IPV6_RANGE).address())) {
+            Await.until(
+                    "a reply from " + destination,
+                    Lab.COMMAND_LIMIT,
+                    cluster::logs,
+                    () -> Lab.run(pod, "ping", "-c1", "-W1", destination).succeeded());
+
+            assertThat(cluster.node(1)
+                            .node()
+                            .fastdp("trace", pod, destination)
+                            .orFail()
+                            .output())
+                    .contains("is answered", "to this host's network stack")
+                    .doesNotContain("predicted another path", "vethwe-");
+        }
+    }
+
+    @Test
+    @Thorough
     void launcherOfAnotherMachineIsRefusedAfterAnAbort() throws IOException {
         boot();
         abortAMigration();
