@@ -156,9 +156,7 @@ spec:
                 secretKeyRef:
                   name: fastdp-secondary
                   key: password
-            # "1" sends each multicast group only to the nodes that have subscribers. See docs/guides/multicast.md.
-            - name: MULTICAST_SNOOPING
-              value: "0"
+            # MULTICAST_SNOOPING=1 sends each multicast group only to the nodes that have subscribers. See docs/guides/multicast.md.
             - name: INIT_CONTAINER
               value: "true"
             - name: HOSTNAME

@@ -61,7 +61,7 @@ final class NatAdvice {
                 .anyMatch(each -> each.fallback().equals(Optional.of(FallbackReason.Kind.NAT)));
         boolean isRelayed = router.connections().stream()
                 .anyMatch(each -> each.cause().equals(Optional.of(FailureCause.BEHIND_NAT)));
-        if (!usesSleeve && !isRelayed) {
+        if ((!usesSleeve && !isRelayed) || report.declined().contains("nat-traversal")) {
             return Optional.empty();
         }
         String how = !isRelayed ? "uses sleeve" : usesSleeve ? "uses sleeve and a relay" : "uses a relay";

@@ -24,7 +24,7 @@ public final class DirectRoutingDiagnostics implements FeatureDiagnostics<Direct
 
     @Override
     public List<DoctorNote> notes(AgentReport report, NodeReadings readings, DoctorScan scan, NetlinkKernel kernel) {
-        if (readings.devices().isSecondary()) {
+        if (readings.devices().isSecondary() || report.declined().contains("direct-routing")) {
             return List.of();
         }
         String bridge = readings.devices().bridge();

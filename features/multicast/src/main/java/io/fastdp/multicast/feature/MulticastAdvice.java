@@ -78,11 +78,12 @@ final class MulticastAdvice {
         return notes;
     }
 
-    /** Samples the multicast of a node without snooping, unless there is little of it or only one other node. */
+    /** Samples the multicast of a node without snooping, unless that was declined, or there is little of it or only one other node. */
     private static FloodedTraffic flooded(
             AgentReport report, NodeReadings readings, DoctorScan scan, NetlinkKernel kernel) {
         String bridge = readings.devices().bridge();
         boolean couldSave = report.section(MulticastReport.SECTION).isEmpty()
+                && !report.declined().contains("multicast-snooping")
                 && report.router().nextHops().size() > 2;
         if (!couldSave || readings.host().increaseOf("multicast " + bridge) < MIN_MULTICAST_FRAMES) {
             return FloodedTraffic.NONE;

@@ -7,6 +7,7 @@ import static io.fastdp.tests.lab.direct.DirectCluster.OFF;
 import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.bpf.Tcx;
@@ -280,18 +281,24 @@ class ConnectionCacheIT {
 
     @Test
     @Thorough
-    void doctorSuggestsTheFlagToABusyNode() {
-        try (DirectCluster cluster = start(FLAG + "=false", OFF)) {
+    void doctorSuggestsTheFlagToABusyNodeUnlessItIsDeclined() {
+        assumeFalse(Environment.cachesConnections(), "all agents of this run have the flag");
+        try (DirectCluster cluster = start(OFF)) {
             Node node = cluster.node(1);
-            assertThat(node.fastdp("doctor").output()).doesNotContain(FLAG);
+            assertThat(node.fastdp("doctor").output()).doesNotContain(FLAG, DirectCluster.ON);
             cluster.pod(1).awaitTcp(cluster.pod(2), cluster::describe);
-            RunningCommand flood = cluster.pod(1).startIperf(cluster.pod(2), 100, "-u", "-l64", "-b20M");
+            RunningCommand flood = cluster.pod(1).startIperf(cluster.pod(2), 200, "-u", "-l64", "-b20M");
             try (flood) {
                 Await.until(
                         "the doctor's note",
                         Lab.COMMAND_LIMIT,
                         () -> node.fastdp("doctor").output(),
                         () -> node.fastdp("doctor").output().contains("start the agent with --ebpf (EBPF=1)"));
+
+                cluster.agent(1).stop();
+                cluster.relaunch(1, FLAG + "=false", OFF);
+
+                assertThat(node.fastdp("doctor").output()).doesNotContain(FLAG);
             }
         }
     }

@@ -93,6 +93,10 @@ class MulticastStatusIT {
                 await(cluster.node(3), SUGGESTION + ".*none of its containers has joined", "doctor", "--local");
 
                 assertNoSuggestion(cluster.node(2));
+
+                cluster.agent(3).stop();
+                cluster.relaunchWith(3, FLAG + "=false").awaitEstablished("", 2);
+                assertNoSuggestion(cluster.node(3));
             }
             try (Stream discovery = new Stream(camera, MDNS)) {
                 assertNoSuggestion(cluster.node(1));

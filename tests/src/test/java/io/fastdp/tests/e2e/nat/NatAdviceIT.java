@@ -32,6 +32,10 @@ class NatAdviceIT {
         cluster.launch(2, NatCluster.PASSWORD);
         awaitAdvice(2, "start the agents with --nat-traversal");
         cluster.agent(2).stop();
+        cluster.launch(2, NatCluster.PASSWORD, NatCluster.FLAG + "=false");
+        cluster.awaitLine(2, 1, "sleeve .* reason=NAT ");
+        assertThat(cluster.doctor(2).output()).doesNotContain(NatCluster.FLAG);
+        cluster.agent(2).stop();
         launch(2);
         awaitAdvice(2, Obstacle.NO_ANSWER.advice());
         cluster.agent(1).stop();
