@@ -136,7 +136,13 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         }
 
         private boolean fromPod(ContainerDevice pod) {
-            if (source.hop().filter(hop -> hop.device().equals(pod.device())).isEmpty() && !isInSameNetwork()) {
+            // Isolation can also drop the neighbour solicitation or ARP request, so that the packet never leaves the
+            // pod.
+            boolean isSent = source.hop()
+                    .filter(hop -> hop.device().equals(pod.device()))
+                    .flatMap(Hop::mac)
+                    .isPresent();
+            if (!isSent && !isInSameNetwork()) {
                 return false;
             }
             if (source.hop().isEmpty()) {
