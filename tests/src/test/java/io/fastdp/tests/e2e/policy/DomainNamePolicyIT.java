@@ -117,6 +117,9 @@ class DomainNamePolicyIT {
             }
             ListedFlows.awaitNamed(node);
             network.kubernetes().delete("build-0");
+            // A pod without an owner is judged only if it recurs.
+            network.kubernetes().runDualStack("build-1");
+            ListedFlows.awaitNamed(node);
             Path file = Files.writeString(node.lab().directory("flows").resolve("narrower.yaml"), """
                     {apiVersion: policy.networking.k8s.io/v1alpha2, kind: ClusterNetworkPolicy, metadata: {name: build},
                      spec: {tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [

@@ -145,7 +145,8 @@ class UnknownSendersIT {
 
     private void start(Lab.Underlay underlay) {
         lab = Lab.open(underlay);
-        neighbour = lab.node(2).launch(List.of(), TUNNELS);
+        neighbour =
+                lab.node(2).launch(List.of(), TUNNELS, "--admit=" + lab.node(1).address());
         launch(Environment.program(), TUNNELS);
         neighbour.awaitEstablished("fastdp", 1);
         target = lab.node(1).pod("target", "10.32.1.1/12");
