@@ -280,6 +280,21 @@ public record Trace(
         return rows().stream()
                 .filter(row -> !row.probeSeen())
                 .flatMap(row -> row.step().place().stream())
+                .filter(place -> !isUnwatched(place))
                 .findFirst();
+    }
+
+    /**
+     * Encrypted packets are recognised by their node, which is known only once a Service has chosen a backend. If an outside
+     * client's second probe has reached another backend than its first, neither has shown them.
+     */
+    private boolean isUnwatched(CapturePoint place) {
+        return context.source().outside().isPresent()
+                && remote.isEmpty()
+                && place.outgoing()
+                && context.agent()
+                        .connection()
+                        .filter(path -> path.encrypted() && path.device().equals(place.device()))
+                        .isPresent();
     }
 }

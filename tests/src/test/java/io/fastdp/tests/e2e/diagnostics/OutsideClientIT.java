@@ -50,6 +50,8 @@ class OutsideClientIT extends IncidentFixture {
             -A KUBE-NODEPORTS -p tcp --dport 30083 -j DNAT --to 10.47.9.9:8080
             -A KUBE-NODEPORTS -p tcp --dport 30084 -m statistic --mode random --probability 0.5 -j DNAT --to $CLIENT:8080
             -A KUBE-NODEPORTS -p tcp --dport 30084 -j DNAT --to $SERVER:8080
+            -A KUBE-NODEPORTS -p tcp --dport 30087 -m statistic --mode nth --every 2 --packet 1 -j DNAT --to $CLIENT:8080
+            -A KUBE-NODEPORTS -p tcp --dport 30087 -j DNAT --to $SERVER:8080
             COMMIT
             *filter
             :KUBE-EXTERNAL-SERVICES - [0:0]
@@ -113,6 +115,7 @@ class OutsideClientIT extends IncidentFixture {
             30083 | lead to 10.47.9.9, which no pod has
             30084 | arrives, and is answered
             30085 | has no pod for that service
+            30087 | arrives, and is answered
             """)
     void stateOfThePortIsNamed(int port, String diagnosis) {
         assertDiagnosis(port, diagnosis);
