@@ -147,7 +147,8 @@ class StandbyDnsForwarderIT {
         host.killAgent();
         host.await(OWNER, "fastdp-standby");
 
-        host.shell("fastdp launch " + String.join(" ", Agent.flags(host.node())) + " --no-dns >/dev/null 2>&1 &")
+        host.shell(String.join(" ", Agent.launchCommand("fastdp", host.node(), List.of()))
+                        + " --no-dns >/dev/null 2>&1 &")
                 .orFail();
 
         host.await("test -z \"$(" + OWNER + ")\"", "");
