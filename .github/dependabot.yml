@@ -8,9 +8,9 @@ updates:
       minor:
         update-types: [minor, patch]
     ignore:
-      # Later versions do not run on JDK 17.
-      - dependency-name: com.google.errorprone:*
-        versions: [">= 2.43"]
+      # The tests use JUnit 5.
+      - dependency-name: org.junit*
+        update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions
     directory: /
     schedule:
