@@ -31,16 +31,26 @@ jobs:
       volumes:
         - /lib/modules:/lib/modules:ro
     steps:
-      - name: Install what the checkout and micromamba need
+      - name: Install what the next steps need
         run: |
           apt-get update -q
-          apt-get install -q -y --no-install-recommends bzip2 ca-certificates git
+          apt-get install -q -y --no-install-recommends bzip2 ca-certificates curl git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           # The upgrade tests build the latest release from the history.
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Install Maven
+        env:
+          VERSION: 3.10.3
+        run: |
+          curl -fsS "https://archive.apache.org/dist/maven/maven-3/$VERSION/binaries/apache-maven-$VERSION-bin.tar.gz" | tar -xz -C /opt
+          echo "/opt/apache-maven-$VERSION/bin" >>"$GITHUB_PATH"
       # The scripts download Kubernetes and actionlint with it.
       - uses: mamba-org/setup-micromamba@v2
         with:

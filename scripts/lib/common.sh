@@ -114,6 +114,7 @@ remove_jars_of_other_versions() {
 
 # Runs Maven, and prints its output only on failure. With a filled cache it needs no network.
 maven() {
+    command -v mvn >/dev/null || die "install JDK 25 and Maven 3.10 or newer, or use scripts/dev-container"
     [ -d "$HOME/.m2/repository" ] || echo "downloading Maven's plugins and dependencies" >&2
     mkdir -p "$root/target"
     remove_jars_of_other_versions
@@ -141,7 +142,7 @@ exec_test_program() {
     shift
     exec "${java_home:+$java_home/bin/}java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Xmx${FASTDP_E2E_HEAP:-256m}" -XX:-UsePerfData \
         -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
-        -Djdk.lang.Process.launchMechanism=VFORK -cp "$built/test-classes:$built/lib/*" "$main" "$@"
+        --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$built/test-classes:$built/lib/*" "$main" "$@"
 }
 
 test_program() (exec_test_program "$@")

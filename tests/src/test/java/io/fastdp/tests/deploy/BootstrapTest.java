@@ -437,11 +437,11 @@ class BootstrapTest {
     /** On this host, whose package managers are made up: another root has none that could be asked. */
     @ParameterizedTest
     @CsvSource({
-        "apt-cache, openjdk-25-jre-headless openjdk-21-jre-headless, apt-get install openjdk-21-jre-headless",
-        "apt-cache, openjdk-11-jre-headless openjdk-17-jre-headless, apt-get install openjdk-17-jre-headless",
-        "dnf, java-25-openjdk-headless.x86_64 java-21-openjdk-headless.x86_64, dnf install java-21-openjdk-headless",
-        "zypper, java-1_8_0-openjdk-headless java-17-openjdk-headless, zypper install java-17-openjdk-headless",
-        "other, openjdk-17-jre-headless, 'install a Java runtime, version 17 or later'"
+        "apt-cache, openjdk-29-jre-headless openjdk-25-jre-headless, apt-get install openjdk-25-jre-headless",
+        "apt-cache, openjdk-21-jre-headless openjdk-25-jre-headless, apt-get install openjdk-25-jre-headless",
+        "dnf, java-25-openjdk-headless.x86_64 java-21-openjdk-headless.x86_64, dnf install java-25-openjdk-headless",
+        "zypper, java-1_8_0-openjdk-headless java-25-openjdk-headless, zypper install java-25-openjdk-headless",
+        "apt-cache, openjdk-17-jre-headless, 'install a Java runtime, version 25 or later'"
     })
     void theJavaOfTheDistributionIsNamed(String manager, String packages, String fix) throws Exception {
         program(archive.resolve("bin/fastdp"), "echo no Java found >&2; exit 1");

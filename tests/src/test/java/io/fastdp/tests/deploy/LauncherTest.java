@@ -29,7 +29,7 @@ class LauncherTest {
     @BeforeEach
     void aJava() throws IOException {
         Files.createDirectory(directory.resolve("bin"));
-        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         Path java = Files.writeString(directory.resolve("bin/java"), """
                 #!/bin/sh
                 tr '\\0' '|' </proc/$$/cmdline
@@ -63,16 +63,35 @@ class LauncherTest {
     }
 
     /** That program is replaced by an update of Java, and then refuses to serve a running agent. */
-    @ParameterizedTest
-    @CsvSource({"17.0.1, VFORK", "24, VFORK", "25.0.3, FORK", "27, FORK"})
-    void programsAreStartedWithoutAHelperProgram(String version, String mechanism) throws Exception {
-        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    @Test
+    void programsAreStartedWithoutAHelperProgram() throws Exception {
+        assertThat(run("launch").get(0)).contains("|-Djdk.lang.Process.launchMechanism=FORK|");
+    }
 
-        assertThat(run("launch").get(0)).contains("|-Djdk.lang.Process.launchMechanism=" + mechanism + "|");
+    @Test
+    void anOlderJavaIsRefusedByName() throws Exception {
+        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"21.0.8\"\n");
+
+        assertThat(run(SCRIPT, 1, "status")).singleElement().asString().contains("is Java 21.0.8", "Java 25 or later");
+    }
+
+    /** A host's settings may still name the Java that an earlier package has used. */
+    @Test
+    void theInstallationsOwnJavaTakesPrecedence(@TempDir Path home) throws Exception {
+        Path script = Files.copy(SCRIPT, Files.createDirectory(home.resolve("bin")).resolve("fastdp"));
+        Files.createDirectory(home.resolve("java"));
+        Files.move(directory.resolve("bin"), home.resolve("java/bin"));
+        Files.move(directory.resolve("release"), home.resolve("java/release"));
+
+        assertThat(run(script, 0, "status").get(0)).contains("/java/bin/java|");
     }
 
     private List<String> run(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(SCRIPT.toString()));
+        return run(SCRIPT, 0, arguments);
+    }
+
+    private List<String> run(Path script, int status, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(Arrays.asList(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("FASTDP_JAVA_HOME", directory.toString());
@@ -81,7 +100,7 @@ class LauncherTest {
         List<String> lines = new String(process.getInputStream().readAllBytes(), UTF_8)
                 .lines()
                 .toList();
-        assertThat(process.waitFor()).as(lines.toString()).isZero();
+        assertThat(process.waitFor()).as(lines.toString()).isEqualTo(status);
         return lines;
     }
 }

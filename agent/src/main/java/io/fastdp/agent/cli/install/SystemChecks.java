@@ -50,7 +50,7 @@ final class SystemChecks {
         return Optional.of(
                 InstallCheckResult.problem(
                         "Java is in " + home + ", but the service cannot access home directories",
-                        "move it to /opt and set JAVA_HOME, or unset JAVA_HOME and install your distribution's Java, version 17 or later"));
+                        "move it to /opt and set JAVA_HOME, or unset JAVA_HOME and install your distribution's Java, version 25 or later"));
     }
 
     private Optional<InstallCheckResult> systemd() {
