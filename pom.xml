@@ -669,7 +669,7 @@
             <!-- Links in comments must lead to something. -->
             <arg>-Xdoclint:reference/private</arg>
             <arg>-Werror</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:EqualsGetClass:OFF</arg>
+            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:EqualsGetClass:OFF -Xep:InlineFormatString:OFF</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -698,6 +698,7 @@
                 <arg>-Xlint:all,-processing,-serial</arg>
                 <arg>-Werror</arg>
                 <arg>-Xep:EqualsGetClass:OFF</arg>
+                <arg>-Xep:InlineFormatString:OFF</arg>
               </compilerArgs>
             </configuration>
           </execution>

@@ -40,7 +40,7 @@ record RunningAgent(
     /** Runs the action once the saved addresses are loaded. */
     void whenLoaded(Runnable action) {
         // The allocator handles requests in order, so its first answer follows the loading of its state.
-        var unused = attachments
+        var _ = attachments
                 .addresses()
                 .map(AddressControl::allAddresses)
                 .orElseGet(() -> CompletableFuture.completedFuture(Map.of()))

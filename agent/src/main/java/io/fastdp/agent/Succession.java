@@ -76,7 +76,7 @@ final class Succession {
             return CompletableFuture.failedFuture(new IllegalStateException(
                     "Weave Net cannot run a secondary network; to remove this one, use 'fastdp reset'"));
         }
-        if (extension != AgentExtension.NONE) {
+        if (!extension.equals(AgentExtension.NONE)) {
             return CompletableFuture.failedFuture(
                     new IllegalStateException("Kubernetes would restart this agent; to hand back, run"
                             + " 'kubectl -n kube-system rollout undo daemonset/weave-net'"));

@@ -110,24 +110,21 @@ public final class Allocator implements AllocatorLogic {
 
     /** Dispatches the event. {@code now} is monotonic time, and {@code clock} is the wall clock in seconds. */
     private void pass(AllocatorEvent event, Instant now, long clock) {
-        if (event instanceof AllocatorEvent.TakeOver takeOver) {
-            requests.unlessShutDown(takeOver, () -> takeover.takeOver(takeOver.request(), takeOver.peer()));
-        } else if (event instanceof AllocatorEvent.PeerDeclaredGone gone) {
-            requests.unlessShutDown(
-                    gone, () -> takeover.declareGone(gone.request(), gone.peer(), gone.remaining(), now));
-        } else if (event instanceof Request request) {
-            requests.handle(request, now);
-        } else if (event instanceof StateReceived received) {
-            take(received.source(), received.state(), false, now);
-        } else if (event instanceof MessageReceived received) {
-            message(received, now);
-        } else if (event instanceof Tick) {
-            tick(now, clock);
-        } else if (event instanceof Start start) {
-            startup.start(start, now);
-            quarantineIfSeparated();
-        } else {
-            notice(event, now);
+        switch (event) {
+            case AllocatorEvent.TakeOver takeOver ->
+                requests.unlessShutDown(takeOver, () -> takeover.takeOver(takeOver.request(), takeOver.peer()));
+            case AllocatorEvent.PeerDeclaredGone gone ->
+                requests.unlessShutDown(
+                        gone, () -> takeover.declareGone(gone.request(), gone.peer(), gone.remaining(), now));
+            case Request request -> requests.handle(request, now);
+            case StateReceived received -> take(received.source(), received.state(), false, now);
+            case MessageReceived received -> message(received, now);
+            case Tick _ -> tick(now, clock);
+            case Start start -> {
+                startup.start(start, now);
+                quarantineIfSeparated();
+            }
+            default -> notice(event, now);
         }
         if (ledger.takeSpaceChanged()) {
             clashes.prune(now);
@@ -138,35 +135,31 @@ public final class Allocator implements AllocatorLogic {
     }
 
     private void notice(AllocatorEvent event, Instant now) {
-        if (event instanceof PeersReachable reachable) {
-            Set<PeerName> before = peers.reachable();
-            takeover.meet(reachable.peers(), now);
-            quarantineIfSeparated();
-            if (!before.containsAll(reachable.peers())) {
-                exchange.askForStrays(now);
-                if (!requests.pending().isEmpty()) {
-                    requests.retry(now, false);
+        switch (event) {
+            case PeersReachable reachable -> {
+                Set<PeerName> before = peers.reachable();
+                takeover.meet(reachable.peers(), now);
+                quarantineIfSeparated();
+                if (!before.containsAll(reachable.peers())) {
+                    exchange.askForStrays(now);
+                    if (!requests.pending().isEmpty()) {
+                        requests.retry(now, false);
+                    }
                 }
             }
-        } else if (event instanceof WeaveNetPeers weaveNetPeers) {
-            peers.weaveNetPeers(weaveNetPeers.peers());
-        } else if (event instanceof AllocatorEvent.NickNamesRestored restored) {
-            peers.restore(restored.nickNames(), ledger.ring().shares().keySet()::contains);
-        } else if (event instanceof PeersExpected expected) {
-            election.expect(expected.peers());
-            takeover.expect(expected.peers());
-        } else if (event instanceof NetworksExcluded excluded) {
-            ledger.exclude(excluded.networks());
-        } else if (event instanceof AllocatorEvent.FixedRangeChanged fixed) {
-            ledger.fix(fixed.range(), fixed.holders());
-        } else if (event instanceof AllocatorEvent.ReuseDelayed reuse) {
-            ledger.recentReleases().setDelay(reuse.delay());
-        } else if (event instanceof AllocatorEvent.ComparingRing comparing) {
-            ledger.setComparing(comparing.inProgress());
-        } else if (event instanceof CallerGone gone) {
-            requests.cancel(gone.request());
-        } else {
-            throw new IllegalArgumentException("unknown case: " + event);
+            case WeaveNetPeers weaveNetPeers -> peers.weaveNetPeers(weaveNetPeers.peers());
+            case AllocatorEvent.NickNamesRestored restored ->
+                peers.restore(restored.nickNames(), ledger.ring().shares().keySet()::contains);
+            case PeersExpected expected -> {
+                election.expect(expected.peers());
+                takeover.expect(expected.peers());
+            }
+            case NetworksExcluded excluded -> ledger.exclude(excluded.networks());
+            case AllocatorEvent.FixedRangeChanged fixed -> ledger.fix(fixed.range(), fixed.holders());
+            case AllocatorEvent.ReuseDelayed reuse -> ledger.recentReleases().setDelay(reuse.delay());
+            case AllocatorEvent.ComparingRing comparing -> ledger.setComparing(comparing.inProgress());
+            case CallerGone gone -> requests.cancel(gone.request());
+            default -> throw new IllegalArgumentException("unknown case: " + event);
         }
     }
 
@@ -197,20 +190,20 @@ public final class Allocator implements AllocatorLogic {
 
     private void message(MessageReceived received, Instant now) {
         PeerName source = received.source();
-        if (received.message() instanceof RingUpdate update) {
-            take(Optional.of(source), update.state(), true, now);
-            exchange.answered(source, now);
-        } else if (received.message() instanceof SpaceRequest request) {
-            requested(source, request.range(), now);
-        } else if (received.message() instanceof Denied denied) {
-            exchange.answered(source, now);
-            requests.denied(source, denied.range());
-            clashes.denied(source, denied.range());
-            if (queries.noted(source, denied.range())) {
-                answer(source, queries.isTaking(source), now);
+        switch (received.message()) {
+            case RingUpdate update -> {
+                take(Optional.of(source), update.state(), true, now);
+                exchange.answered(source, now);
             }
-        } else {
-            throw new IllegalArgumentException("unknown case: " + received.message());
+            case SpaceRequest request -> requested(source, request.range(), now);
+            case Denied denied -> {
+                exchange.answered(source, now);
+                requests.denied(source, denied.range());
+                clashes.denied(source, denied.range());
+                if (queries.noted(source, denied.range())) {
+                    answer(source, queries.isTaking(source), now);
+                }
+            }
         }
     }
 

@@ -142,24 +142,22 @@ final class SimulatedDisk {
 
     /** The agent crashes in the write; returns how far it got. */
     Occurrence writeAndDie(List<AllocatorChange> changes) {
-        switch (random.nextInt(newest.isPresent() ? 4 : 1)) {
-            case 0 -> {
-                return Occurrence.CRASH_BEFORE_WRITE;
-            }
+        return switch (random.nextInt(newest.isPresent() ? 4 : 1)) {
+            case 0 -> Occurrence.CRASH_BEFORE_WRITE;
             case 1 -> {
                 newest.orElseThrow().tear(changes, random);
-                return Occurrence.CRASH_IN_WRITE;
+                yield Occurrence.CRASH_IN_WRITE;
             }
             case 2 -> {
                 append(changes);
-                return Occurrence.CRASH_AFTER_WRITE;
+                yield Occurrence.CRASH_AFTER_WRITE;
             }
             default -> {
                 append(changes);
                 writeAnew();
-                return Occurrence.CRASH_AFTER_RENAME;
+                yield Occurrence.CRASH_AFTER_RENAME;
             }
-        }
+        };
     }
 
     /**

@@ -33,12 +33,11 @@ public final class ExtendedAck {
         OptionalInt missing = OptionalInt.empty();
         AttributeReader reader = AttributeReader.of(attributes);
         while (reader.next()) {
-            if (reader.type() == NLMSGERR_ATTR_MSG) {
-                message = Optional.of(reader.string());
-            } else if (reader.type() == NLMSGERR_ATTR_OFFS) {
-                offset = OptionalInt.of(reader.u32());
-            } else if (reader.type() == NLMSGERR_ATTR_MISS_TYPE) {
-                missing = OptionalInt.of(reader.u32());
+            switch (reader.type()) {
+                case NLMSGERR_ATTR_MSG -> message = Optional.of(reader.string());
+                case NLMSGERR_ATTR_OFFS -> offset = OptionalInt.of(reader.u32());
+                case NLMSGERR_ATTR_MISS_TYPE -> missing = OptionalInt.of(reader.u32());
+                default -> {}
             }
         }
         boolean empty = message.isEmpty() && offset.isEmpty() && missing.isEmpty();

@@ -112,24 +112,17 @@ public final class NetlinkSubscription implements Closeable {
      */
     public <T> List<T> receive(Duration timeout, Function<NetlinkMessage, Optional<T>> decoder, T lost)
             throws NetlinkException {
-        Notification.Handler<Optional<T>> handler = new Notification.Handler<>() {
-            @Override
-            public Optional<T> onMessage(NetlinkMessage message) {
-                try {
-                    return decoder.apply(message);
-                } catch (MalformedMessageException e) {
-                    return onEventsLost();
-                }
-            }
-
-            @Override
-            public Optional<T> onEventsLost() {
-                return Optional.of(lost);
-            }
-        };
         List<T> events = new ArrayList<>();
         for (Notification notification : receive(timeout)) {
-            notification.handle(handler).ifPresent(events::add);
+            try {
+                switch (notification) {
+                    case Notification.Received(NetlinkMessage message) ->
+                        decoder.apply(message).ifPresent(events::add);
+                    case Notification.EventsLost _ -> events.add(lost);
+                }
+            } catch (MalformedMessageException _) {
+                events.add(lost);
+            }
         }
         return events;
     }

@@ -236,14 +236,13 @@ public final class NetworkNamespace implements Closeable {
             }
         } catch (ExecutionException e) {
             Throwable thrown = e.getCause();
-            if (thrown instanceof IOException failure) {
-                throw failure;
-            } else if (thrown instanceof RuntimeException failure) {
-                throw failure;
-            } else if (thrown instanceof Error failure) {
-                throw failure;
+            switch (thrown) {
+                case IOException failure -> throw failure;
+                case RuntimeException failure -> throw failure;
+                case Error failure -> throw failure;
+                default -> throw new IOException("work inside a network namespace failed: " + thrown, thrown);
             }
-            throw new IOException("work inside a network namespace failed: " + thrown, thrown);
+
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -19,7 +19,7 @@ public final class KernelAccess {
 
     static {
         // The JDK chooses this address once. In a new namespace, whose loopback device is down, it would choose ::1.
-        var unused = InetAddress.getLoopbackAddress();
+        var _ = InetAddress.getLoopbackAddress();
     }
 
     private KernelAccess() {}

@@ -12,18 +12,6 @@ import org.junit.jupiter.api.Test;
 class NetlinkSubscriptionTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    private static final Notification.Handler<String> TEXT = new Notification.Handler<>() {
-        @Override
-        public String onMessage(NetlinkMessage message) {
-            return "number " + CountingKernel.number(message);
-        }
-
-        @Override
-        public String onEventsLost() {
-            return "lost";
-        }
-    };
-
     private final CountingKernel kernel = new CountingKernel();
     private NetlinkSubscription subscription;
 
@@ -40,7 +28,10 @@ class NetlinkSubscriptionTest {
 
     private List<String> receive() throws NetlinkException {
         return subscription.receive(LONG).stream()
-                .map(notification -> notification.handle(TEXT))
+                .map(notification -> switch (notification) {
+                    case Notification.Received(NetlinkMessage message) -> "number " + CountingKernel.number(message);
+                    case Notification.EventsLost _ -> "lost";
+                })
                 .toList();
     }
 

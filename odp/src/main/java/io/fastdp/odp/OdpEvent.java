@@ -2,57 +2,26 @@ package io.fastdp.odp;
 
 /** A notification that an Open vSwitch datapath or vport was changed, by any program or by the kernel. Immutable. */
 public sealed interface OdpEvent {
-    /** Calls the handler's method for this case. */
-    <R> R handle(Handler<R> handler);
-
-    /** One method for each case. */
-    interface Handler<R> {
-        R onDatapathChanged(DatapathChanged event);
-
-        R onDatapathDeleted(DatapathDeleted event);
-
-        R onVportChanged(VportChanged event);
-
-        R onVportDeleted(VportDeleted event);
-
-        R onEventsLost();
-    }
-
     /**
      * A datapath was made, or its features were changed.
      *
      * @param requester port id of the socket that asked for it ({@link OdpClient#portId}); 0 if the kernel did it by itself
      */
-    record DatapathChanged(Datapath datapath, int requester) implements OdpEvent {
-        @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.onDatapathChanged(this);
-        }
-    }
+    record DatapathChanged(Datapath datapath, int requester) implements OdpEvent {}
 
     /**
      * A datapath was deleted; its vports went without an event of their own.
      *
      * @param requester as in {@link DatapathChanged}
      */
-    record DatapathDeleted(Datapath datapath, int requester) implements OdpEvent {
-        @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.onDatapathDeleted(this);
-        }
-    }
+    record DatapathDeleted(Datapath datapath, int requester) implements OdpEvent {}
 
     /**
      * A vport was made, or its receivers were changed. The local port of a new datapath has no event.
      *
      * @param requester as in {@link DatapathChanged}
      */
-    record VportChanged(Vport vport, int requester) implements OdpEvent {
-        @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.onVportChanged(this);
-        }
-    }
+    record VportChanged(Vport vport, int requester) implements OdpEvent {}
 
     /**
      * A vport was removed, or its device vanished. Some losses have no event: an internal port that was moved to a network
@@ -60,18 +29,8 @@ public sealed interface OdpEvent {
      *
      * @param requester as in {@link DatapathChanged}
      */
-    record VportDeleted(Vport vport, int requester) implements OdpEvent {
-        @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.onVportDeleted(this);
-        }
-    }
+    record VportDeleted(Vport vport, int requester) implements OdpEvent {}
 
     /** Some events could not be queued: state that was built from events is outdated, and must be read again. */
-    record EventsLost() implements OdpEvent {
-        @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.onEventsLost();
-        }
-    }
+    record EventsLost() implements OdpEvent {}
 }

@@ -284,7 +284,7 @@ final class ConnectionManager implements PeerConnection.Owner {
                 connection.remoteAddress(),
                 connection.outbound(),
                 link.connectionUid(),
-                key.filter(unused -> !link.trusted()),
+                key.filter(_ -> !link.trusted()),
                 link.theirs().entries(),
                 link);
         try {
@@ -374,16 +374,15 @@ final class ConnectionManager implements PeerConnection.Owner {
         if (link == null) {
             return;
         }
-        if (message instanceof ProtocolMessage.Gossip gossip) {
-            dependencies.channels().onGossip(link, gossip);
-        } else if (message instanceof ProtocolMessage.GossipUnicast unicast) {
-            dependencies.channels().onUnicast(link, unicast);
-        } else if (message instanceof ProtocolMessage.GossipBroadcast broadcast) {
-            dependencies.channels().onBroadcast(link, broadcast);
-        } else if (message instanceof ProtocolMessage.Unknown unknown) {
-            log.debug("{}: ignoring message with unknown tag {}", link, unknown.tag());
-        } else {
-            link.control(message);
+        switch (message) {
+            case ProtocolMessage.Gossip gossip -> dependencies.channels().onGossip(link, gossip);
+            case ProtocolMessage.GossipUnicast unicast ->
+                dependencies.channels().onUnicast(link, unicast);
+            case ProtocolMessage.GossipBroadcast broadcast ->
+                dependencies.channels().onBroadcast(link, broadcast);
+            case ProtocolMessage.Unknown unknown ->
+                log.debug("{}: ignoring message with unknown tag {}", link, unknown.tag());
+            default -> link.control(message);
         }
     }
 

@@ -96,7 +96,7 @@ final class ConnectionRenewal implements UnicastGossiper {
     private void schedule() {
         if (!isScheduled && !due.isEmpty()) {
             isScheduled = true;
-            var unused = transport.scheduler().schedule(INTERVAL, this::renewOne);
+            var _ = transport.scheduler().schedule(INTERVAL, this::renewOne);
         }
     }
 

@@ -274,7 +274,7 @@ final class Dialler implements ConnectionManager.DialOutcomes {
     void networkChanged() {
         if (!changePending) {
             changePending = true;
-            var unused = scheduler.schedule(CHANGE_DELAY, this::retryAll);
+            var _ = scheduler.schedule(CHANGE_DELAY, this::retryAll);
         }
     }
 
@@ -284,7 +284,7 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         }
         Duration wait = changes.acquire(scheduler.uptime());
         if (!wait.isZero()) {
-            var unused = scheduler.schedule(wait, this::retryAll);
+            var _ = scheduler.schedule(wait, this::retryAll);
             return;
         }
         changePending = false;

@@ -207,8 +207,7 @@ final class GossipRouter {
         Channel channel = owned.get(name);
         return channel != null
                 ? channel
-                : surrogates.computeIfAbsent(
-                        name, unused -> new Channel(name, new SurrogateGossiper(scheduler::uptime)));
+                : surrogates.computeIfAbsent(name, _ -> new Channel(name, new SurrogateGossiper(scheduler::uptime)));
     }
 
     private void gossip(Channel channel, GossipData data, PeerName excluded, Predicate<MeshLink> needs) {

@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
         Path api = root.resolve("run/docker.sock");
         // With socket activation, connecting would start a Docker that is stopped.
         if (ours.isEmpty() || !Files.exists(api.resolveSibling("docker.pid")) || !listens(api)) {
-            return found;
+            return Collections.unmodifiableList(found);
         }
         boolean isPlugin =
                 Files.exists(root.resolve(DockerIntegration.CALLS.toString().substring(1)));
@@ -76,7 +77,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
         }
         Optional<String> server = ours.get().dnsAddress();
         if (!isPlugin && server.isEmpty()) {
-            return found;
+            return Collections.unmodifiableList(found);
         }
         DockerApi docker = new DockerApi(api, timeout.multipliedBy(2).dividedBy(3));
         List<DockerNetwork> networks = docker.networks();
@@ -87,7 +88,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
         ours.get().ipam().filter(any -> isPlugin).ifPresent(ipam -> found.addAll(overlaps(networks, ipam.range())));
         found.addAll(sharedSubnets(networks));
         flushedRules(networks, settings).ifPresent(found::add);
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /** Docker writes its rules only when it starts and when networks change, so a reload of the firewall removes them for good. */

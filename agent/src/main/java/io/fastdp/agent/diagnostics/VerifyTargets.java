@@ -10,6 +10,7 @@ import io.fastdp.mesh.connection.Addresses;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,7 +34,7 @@ public final class VerifyTargets {
                 .findFirst()
                 .ifPresent(
                         address -> targets.add(new ExternalTarget("node " + address.getHostString(), address, true)));
-        return targets;
+        return Collections.unmodifiableList(targets);
     }
 
     private static String text(InetSocketAddress address) {

@@ -202,7 +202,7 @@ final class HttpListeners implements AutoCloseable {
         clients.close().awaitUninterruptibly(CLOSE_MILLIS);
         // A busy loop may not have closed the sockets yet, and must not accept a client while it shuts down.
         Threads.executeOrDrop(group, () -> {
-            var unused = group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
         });
         group.terminationFuture().awaitUninterruptibly(CLOSE_MILLIS);
         sockets.forEach(HttpListeners::remove);

@@ -55,7 +55,7 @@ final class SecondaryExtension implements AgentExtension {
         boolean isRestart = ours.getAndSet(adapter) != null;
         // No request for the bridge's address initializes the IPAM ring, and the first pod should not wait for it.
         agent.addresses().ifPresent(allocator -> {
-            var unused = allocator.ask(AllocatorEvent.Prime::new);
+            var _ = allocator.ask(AllocatorEvent.Prime::new);
         });
         return new NodeFollower(api, timing, ownAddresses, self)
                 .start(adapter, new ClusterWatch(api), isRestart ? Optional.empty() : targets);

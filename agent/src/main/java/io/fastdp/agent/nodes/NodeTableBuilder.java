@@ -92,7 +92,7 @@ final class NodeTableBuilder {
             return;
         }
         List<Map.Entry<String, List<KnownMember>>> smallestFirst = groups.entrySet().stream()
-                .sorted(Comparator.comparing(each -> each.getValue().size()))
+                .sorted(Comparator.comparingInt(each -> each.getValue().size()))
                 .toList();
         String text = subject + " is "
                 + Abridged.join(

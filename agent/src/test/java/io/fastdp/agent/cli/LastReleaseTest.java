@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LastReleaseTest {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
 
-    private enum Release {
+    enum Release {
         COMMIT_71D7803("", false, "state.json", "ipam.journal", "exposed"),
         COMMIT_88542840("88542840", true, "state.json", "ipam.journal", "exposed", "names"),
         COMMIT_290DA586("290da586", true, "state.json", "ipam.journal", "exposed", "names"),

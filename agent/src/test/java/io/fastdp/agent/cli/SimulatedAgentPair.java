@@ -51,7 +51,7 @@ final class SimulatedAgentPair implements AutoCloseable {
         this.serveNames = serveNames;
         this.nodes = List.of(
                 new SimulatedNode(MacAddress.of(1), MESH_PORT + 1), new SimulatedNode(MacAddress.of(2), MESH_PORT + 1));
-        var unused = wire.scheduleWithFixedDelay(this::deliver, 0, PAUSE_NANOS, TimeUnit.NANOSECONDS);
+        var _ = wire.scheduleWithFixedDelay(this::deliver, 0, PAUSE_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private void deliver() {

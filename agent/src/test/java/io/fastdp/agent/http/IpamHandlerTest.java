@@ -279,24 +279,34 @@ class IpamHandlerTest {
 
         private static String text(AllocatorEvent.Request request) {
             String kind = request.getClass().getSimpleName();
-            if (request instanceof AllocatorEvent.Allocate r) {
-                return kind + " " + r.identifier() + " "
-                        + r.subnet().map(Cidr::toString).orElse("default");
-            } else if (request instanceof AllocatorEvent.Lookup r) {
-                return kind + " " + r.identifier() + " "
-                        + r.subnet().map(Cidr::toString).orElse("default");
-            } else if (request instanceof AllocatorEvent.Claim r) {
-                return kind + " " + r.identifier() + " " + r.address();
-            } else if (request instanceof AllocatorEvent.Free r) {
-                return kind + " " + r.identifier() + " " + r.address().getHostAddress();
-            } else if (request instanceof AllocatorEvent.Delete r) {
-                return kind + " " + r.identifier();
-            } else if (request instanceof AllocatorEvent.TakeOver r) {
-                return kind + " " + r.peer();
-            } else if (request instanceof AllocatorEvent.PeerDeclaredGone r) {
-                return "Gone " + r.peer() + " " + r.remaining();
+            switch (request) {
+                case AllocatorEvent.Allocate r -> {
+                    return kind + " " + r.identifier() + " "
+                            + r.subnet().map(Cidr::toString).orElse("default");
+                }
+                case AllocatorEvent.Lookup r -> {
+                    return kind + " " + r.identifier() + " "
+                            + r.subnet().map(Cidr::toString).orElse("default");
+                }
+                case AllocatorEvent.Claim r -> {
+                    return kind + " " + r.identifier() + " " + r.address();
+                }
+                case AllocatorEvent.Free r -> {
+                    return kind + " " + r.identifier() + " " + r.address().getHostAddress();
+                }
+                case AllocatorEvent.Delete r -> {
+                    return kind + " " + r.identifier();
+                }
+                case AllocatorEvent.TakeOver r -> {
+                    return kind + " " + r.peer();
+                }
+                case AllocatorEvent.PeerDeclaredGone r -> {
+                    return "Gone " + r.peer() + " " + r.remaining();
+                }
+                default -> {
+                    return kind;
+                }
             }
-            return kind;
         }
     }
 }

@@ -37,7 +37,7 @@ public final class Transaction<T> {
     /** Follows a step that needs no rollback, but fails when the caller gives up, so that the rollback need not wait for it. */
     public <S> CompletionStage<S> whileAwaited(CompletionStage<S> stage) {
         CompletableFuture<S> copy = stage.toCompletableFuture().copy();
-        var unused = result.whenComplete((value, failure) -> copy.cancel(false));
+        var _ = result.whenComplete((value, failure) -> copy.cancel(false));
         return copy;
     }
 
@@ -63,7 +63,7 @@ public final class Transaction<T> {
 
     /** Commits when the last step succeeds, or rolls back if it fails or the caller has cancelled. */
     public Transaction<T> commitAfter(CompletionStage<T> last) {
-        var unused = last.handle((value, failure) -> {
+        var _ = last.handle((value, failure) -> {
             if (failure == null && result.complete(value)) {
                 finished.complete(null);
             } else {
@@ -83,7 +83,7 @@ public final class Transaction<T> {
         for (Supplier<CompletionStage<?>> each : rollbackActions) {
             undone = undone.thenCompose(before -> each.get());
         }
-        var unused = undone.handle((all, rollbackFailure) -> {
+        var _ = undone.handle((all, rollbackFailure) -> {
             if (rollbackFailure != null) {
                 LOG.warn(
                         "{}; the rollback failed too: {}",

@@ -15,7 +15,7 @@ public final class Watchdog implements AutoCloseable {
 
     public static Watchdog start(Duration timeout, Runnable action) {
         Watchdog watchdog = new Watchdog();
-        var unused = watchdog.expired.thenAccept(isExpired -> {
+        var _ = watchdog.expired.thenAccept(isExpired -> {
             if (isExpired) {
                 action.run();
             }

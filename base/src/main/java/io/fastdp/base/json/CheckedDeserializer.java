@@ -149,6 +149,7 @@ final class CheckedDeserializer extends DelegatingDeserializer {
         return read(parser, context);
     }
 
+    @SuppressWarnings("ReferenceEquality") // A parser has one context for each open level.
     private @Nullable Object read(JsonParser parser, DeserializationContext context) throws IOException {
         JsonToken first = parser.currentToken();
         JsonStreamContext outer =

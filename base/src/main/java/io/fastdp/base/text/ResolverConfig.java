@@ -5,6 +5,7 @@ import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -48,6 +49,6 @@ public record ResolverConfig(List<InetAddress> servers, List<String> search, int
         List<String> names = new ArrayList<>(
                 search.stream().map(domain -> name + "." + domain + ".").toList());
         names.add(CharMatcher.is('.').countIn(name) >= ndots ? 0 : names.size(), name + ".");
-        return names;
+        return Collections.unmodifiableList(names);
     }
 }

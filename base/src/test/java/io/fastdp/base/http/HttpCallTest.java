@@ -96,7 +96,7 @@ class HttpCallTest {
 
     @Test
     void theTimeoutCoversTheBody() {
-        var unused = serve("HTTP/1.0 200 OK\r\n\r\npartial", false);
+        var _ = serve("HTTP/1.0 200 OK\r\n\r\npartial", false);
 
         assertThatThrownBy(() -> send(Optional.of(Duration.ofMillis(300))).readBody(100))
                 .isInstanceOf(SocketTimeoutException.class);
@@ -104,7 +104,7 @@ class HttpCallTest {
 
     @Test
     void aHangUpAndAnotherProtocolAreDistinguished() {
-        var unused = serve("", true);
+        var _ = serve("", true);
         assertThatThrownBy(() -> send(NO_TIMEOUT)).isInstanceOf(EOFException.class);
 
         var unusedToo = serve("SSH-2.0-test\r\n", true);

@@ -85,7 +85,7 @@ public final class FlightRecorder implements LogOutput.Listener, AutoCloseable {
                     write(Optional.ofNullable(next));
                 } catch (IOException | RuntimeException e) {
                     fail(e);
-                    var unused = closing.await(LIVENESS_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                    var _ = closing.await(LIVENESS_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 }
             }
             end();

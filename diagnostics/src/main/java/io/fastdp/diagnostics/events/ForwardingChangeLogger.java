@@ -46,6 +46,7 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
     public void accept(ForwardingState state) {
         if (!state.links().forwardsLike(logged)) {
             Set<PeerName> peers = state.links().neighboursChangedSince(logged);

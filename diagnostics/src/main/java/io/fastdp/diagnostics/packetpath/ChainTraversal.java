@@ -96,15 +96,13 @@ final class ChainTraversal<C, R> {
             }
             boolean continues = evaluation.continues();
             for (Action<C> action : evaluation.actions()) {
-                if (action instanceof Decide<C> decide) {
-                    add(new Outcome<>(decide.verdict(), chain, Optional.of(rule)));
-                } else if (action instanceof Jump<C> jump) {
-                    continues |= walk(jump.chain(), depth + 1);
-                } else if (action instanceof Goto<C> goTo) {
-                    // After a goto, the packet returns to the caller of this chain.
-                    mayReturn |= walk(goTo.chain(), depth + 1);
-                } else {
-                    mayReturn = true;
+                switch (action) {
+                    case Decide<C> decide -> add(new Outcome<>(decide.verdict(), chain, Optional.of(rule)));
+                    case Jump<C> jump -> continues |= walk(jump.chain(), depth + 1);
+                    case Goto<C> goTo ->
+                        // After a goto, the packet returns to the caller of this chain.
+                        mayReturn |= walk(goTo.chain(), depth + 1);
+                    default -> mayReturn = true;
                 }
             }
             if (evaluation.match() == RuleMatchResult.YES && !continues) {

@@ -134,8 +134,8 @@ record PolicyRouteLookup(List<RoutingRule> rules, List<RouteEntry> routes, List<
     private Optional<RouteEntry> longest(int table, InetAddress destination) {
         return routes.stream()
                 .filter(route -> route.table() == table && route.destination().contains(destination))
-                .min(Comparator.comparing(
+                .min(Comparator.comparingInt(
                                 (RouteEntry route) -> -route.destination().length())
-                        .thenComparing(RouteEntry::priority));
+                        .thenComparingInt(RouteEntry::priority));
     }
 }

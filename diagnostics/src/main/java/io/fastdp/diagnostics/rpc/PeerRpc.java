@@ -276,7 +276,7 @@ public final class PeerRpc implements AutoCloseable {
             channel.unicast(
                     requester,
                     RpcMessage.of(RpcMessage.Type.ACK, requestId, Map.of()).encode());
-            var unused = dispatcher
+            var _ = dispatcher
                     .dispatch(requester, request)
                     .handle((answer, failure) -> failure == null
                             ? RpcMessage.response(requestId, answer)

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -109,7 +110,7 @@ final class ContainerdConfig {
             }
         }
         matches.sort(null);
-        return matches;
+        return Collections.unmodifiableList(matches);
     }
 
     private boolean disablesCri() {

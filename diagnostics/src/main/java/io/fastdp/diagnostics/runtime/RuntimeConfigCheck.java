@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -64,7 +65,7 @@ public record RuntimeConfigCheck(Path root) implements ExternalCheck {
                 findings.add(pluginElsewhere(runtime));
             }
         }
-        return findings;
+        return Collections.unmodifiableList(findings);
     }
 
     /**

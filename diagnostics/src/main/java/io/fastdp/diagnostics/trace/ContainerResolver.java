@@ -102,7 +102,7 @@ final class ContainerResolver {
         Object namespace = Files.readAttributes(container.namespace(), BasicFileAttributes.class)
                 .fileKey();
         List<Path> processes = Directories.matching(Path.of("/proc"), "[0-9]*").stream()
-                .sorted(Comparator.comparing(
+                .sorted(Comparator.comparingLong(
                         path -> -Long.parseLong(path.getFileName().toString())))
                 .toList();
         for (Path process : processes) {

@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -262,7 +263,7 @@ final class HostReader implements Closeable {
                         .forEach(
                                 flow -> packets.put(identity(flow), flow.stats().packets()));
             }
-            return packets;
+            return Collections.unmodifiableMap(packets);
         } catch (OdpUnavailableException e) {
             return Map.of();
         }

@@ -12,6 +12,7 @@ import io.fastdp.netlink.xfrm.InstalledAssociation;
 import io.fastdp.netlink.xfrm.XfrmNetlink;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -174,7 +175,7 @@ record StepCounters(
                 packets.merge(Counter.ipsec(each.association().receiver()), each.packets(), Long::sum);
                 packets.merge(Counter.ipsec(each.association().sender()), each.packets(), Long::sum);
             }
-            return packets;
+            return Collections.unmodifiableMap(packets);
         } catch (NetlinkException e) {
             return Map.of(); // this kernel has no IPsec
         }

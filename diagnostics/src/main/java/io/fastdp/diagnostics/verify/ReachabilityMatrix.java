@@ -140,7 +140,8 @@ public final class ReachabilityMatrix {
     public List<String> lines() {
         List<Integer> order = IntStream.range(0, ends.size())
                 .boxed()
-                .sorted(Comparator.<Integer>comparingLong(end -> -lost(end)).thenComparing(end -> -lowMtuCount(end)))
+                .sorted(Comparator.<Integer>comparingLong(end -> -lost(end))
+                        .thenComparingLong(end -> -lowMtuCount(end)))
                 .limit(MAX_NODES)
                 .toList();
         boolean times = ends.size() <= MAX_NODES_WITH_TIMES;

@@ -148,7 +148,7 @@ public final class IpamIntegration {
 
     /** Hands this node's addresses to another peer, and then runs the action, also after a failure. */
     public void handOver(Runnable then) {
-        var unused = host.ask(AllocatorEvent.HandOver::new)
+        var _ = host.ask(AllocatorEvent.HandOver::new)
                 .orTimeout(HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((reply, failure) -> then.run());
     }

@@ -193,7 +193,7 @@ public final class ServiceRangeReconciler {
             containers.unlock();
         }
         LOG.warn("The bridge's address {} lay in a Service range; the pods' gateway is now {}", old, next);
-        var unused = on.allocator().ask(n -> new AllocatorEvent.Free(n, AttachmentService.EXPOSED, old.address()));
+        var _ = on.allocator().ask(n -> new AllocatorEvent.Free(n, AttachmentService.EXPOSED, old.address()));
         on.scheduler().later(ATTACH_TIME, TASK, () -> {
             on.attacher().bridgeAddresses().reroute(old.address(), next.address());
             if (on.ipv6().isPresent()) {

@@ -118,7 +118,7 @@ public final class AttachExecutor implements BridgePorts, Closeable {
      */
     <T> CompletionStage<T> run(Work<T> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        var unused = whenFree(() -> !answer.isDone(), work)
+        var _ = whenFree(() -> !answer.isDone(), work)
                 .handle((made, failure) ->
                         failure == null ? answer.complete(made) : answer.completeExceptionally(Futures.cause(failure)));
         later.execute(() -> answer.completeExceptionally(timeout()));

@@ -182,7 +182,7 @@ public final class AttachmentService {
     private CompletionStage<?> afterRollback(String identifier, Transaction<?> next) {
         next.nowWaitingFor(() -> "the rollback of an earlier attempt");
         Transaction<?> last = attempts.put(identifier, next);
-        var unused = next.finished().handle((done, failure) -> attempts.remove(identifier, next));
+        var _ = next.finished().handle((done, failure) -> attempts.remove(identifier, next));
         return last == null || last.isAwaited()
                 ? CompletableFuture.completedFuture(null)
                 : last.finished().handle((done, failure) -> null);
@@ -340,7 +340,7 @@ public final class AttachmentService {
             return request.apply(n);
         });
         if (!reply.isDone()) {
-            var unused = transaction.result().handle((made, failure) -> {
+            var _ = transaction.result().handle((made, failure) -> {
                 if (!reply.isDone()) {
                     addresses.withdraw(number.get());
                 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public record ContainerDevice(
         var unusedHidden = search.visitNamespaces(
                 search.ports(master.get()), (namespace, ports) -> found.addAll(inside(namespace, ports)));
         found.sort(Comparator.comparing(ContainerDevice::device));
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /**

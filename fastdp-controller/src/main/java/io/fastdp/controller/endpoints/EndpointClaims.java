@@ -252,10 +252,6 @@ public final class EndpointClaims {
         return made;
     }
 
-    /**
-     * The newest known version on an address, which a new claim must exceed; 0 if there is none. Claims about other peers
-     * as a whole do not compete.
-     */
     /** Whether this node claims an address, and no claim of another is newer. It decodes nothing. */
     private boolean isNewest(PeerName self, MacAddress mac) {
         PeerClaims own = packed(self);
@@ -263,6 +259,10 @@ public final class EndpointClaims {
         return position >= 0 && own.isPresent(position) && own.version(position) == newestVersion(self, mac);
     }
 
+    /**
+     * The newest known version on an address, which a new claim must exceed; 0 if there is none. Claims about other peers
+     * as a whole do not compete.
+     */
     private long newestVersion(PeerName self, MacAddress mac) {
         long newest = 0;
         for (PeerName peer : mac.isZero() ? List.of(self) : index.claimants(mac.toLong())) {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -236,7 +237,7 @@ public final class EndpointGossip implements ComparedGossiper {
         if (news.stream().anyMatch(claim -> claim.peer().equals(self))) {
             news.addAll(reassert());
         }
-        return news;
+        return Collections.unmodifiableList(news);
     }
 
     /** Makes and broadcasts the claims that this node's endpoints need, and returns them. */

@@ -4,6 +4,7 @@ import io.fastdp.odp.Action;
 import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.FlowMatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -58,6 +59,6 @@ public final class ActionChunks {
             }
         }
         chunks.add(actions.subList(start, actions.size()));
-        return chunks;
+        return Collections.unmodifiableList(chunks);
     }
 }

@@ -2,7 +2,6 @@ package io.fastdp.controller.forwarding;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.Effect.Log.Level;
@@ -24,7 +23,6 @@ import io.fastdp.odp.Action;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -39,64 +37,12 @@ import java.util.stream.Stream;
  * FlowMissHandler} handles single missed frames.
  */
 public final class ForwardingStateMachine {
-    private static final ImmutableMap<Class<?>, Case<AgentEvent>> CASES = SealedCases.of(
-            AgentEvent.class,
-            List.of(
-                    on(AgentEvent.MeshChanged.class, ForwardingStateMachine::onMeshChanged),
-                    on(AgentEvent.ConnectionPrepared.class, ForwardingStateMachine::onConnectionPrepared),
-                    on(AgentEvent.ConnectionConfirmed.class, ForwardingStateMachine::onConnectionConfirmed),
-                    on(AgentEvent.KeyAgreed.class, ForwardingStateMachine::onKeyAgreed),
-                    on(AgentEvent.KeyGenerated.class, ForwardingStateMachine::onKeyGenerated),
-                    on(AgentEvent.AssociationsUsed.class, (it, event) -> RekeyPolicy.used(it.state, event, it.now)),
-                    on(AgentEvent.AssociationsInstalled.class, ForwardingStateMachine::onAssociationsInstalled),
-                    on(AgentEvent.EncryptionRefused.class, ForwardingStateMachine::onEncryptionRefused),
-                    on(AgentEvent.FastdpFailed.class, ForwardingStateMachine::onFastdpFailed),
-                    on(AgentEvent.SleeveEstablished.class, ForwardingStateMachine::onSleeveEstablished),
-                    on(AgentEvent.SleeveFailed.class, ForwardingStateMachine::onSleeveFailed),
-                    on(AgentEvent.SleeveUnanswered.class, ForwardingStateMachine::onSleeveUnanswered),
-                    on(AgentEvent.SleeveVerified.class, ForwardingStateMachine::onSleeveVerified),
-                    on(AgentEvent.FrameLearned.class, ForwardingStateMachine::onFrameLearned),
-                    on(AgentEvent.FrameRelayed.class, ForwardingStateMachine::onFrameRelayed),
-                    on(AgentEvent.HeartbeatArrived.class, ForwardingStateMachine::onHeartbeatArrived),
-                    on(AgentEvent.HeartbeatCountRequested.class, ForwardingStateMachine::onHeartbeatCountRequested),
-                    on(AgentEvent.HeartbeatCountReported.class, ForwardingStateMachine::onHeartbeatCountReported),
-                    on(AgentEvent.PathMeasured.class, ForwardingStateMachine::onPathMeasured),
-                    on(AgentEvent.HeartbeatAcknowledged.class, ForwardingStateMachine::onHeartbeatAcknowledged),
-                    on(AgentEvent.ConnectionStopped.class, ForwardingStateMachine::onConnectionStopped),
-                    on(AgentEvent.PathsRevoked.class, ForwardingStateMachine::onPathsRevoked),
-                    on(AgentEvent.FrameMissed.class, ForwardingStateMachine::onFrameMissed),
-                    on(AgentEvent.EndpointsChanged.class, ForwardingStateMachine::onEndpointsChanged),
-                    on(
-                            AgentEvent.LocalsListed.class,
-                            (it, event) -> LocalEndpointHandler.listed(it.state, event, it.now)),
-                    on(AgentEvent.LocalSeen.class, ForwardingStateMachine::onLocalSeen),
-                    on(AgentEvent.LocalUnseen.class, ForwardingStateMachine::onLocalUnseen),
-                    on(AgentEvent.BridgeAddressed.class, ForwardingStateMachine::onBridgeAddressed),
-                    on(AgentEvent.AttachedListed.class, ForwardingStateMachine::onAttachedListed),
-                    on(
-                            AgentEvent.VportsListed.class,
-                            (it, event) -> LocalEndpointHandler.listed(it.state, event, it.now)),
-                    on(AgentEvent.VxlanVportOpened.class, ForwardingStateMachine::onVxlanVportOpened),
-                    on(AgentEvent.BridgeVportOpened.class, ForwardingStateMachine::onBridgeVportOpened),
-                    on(AgentEvent.SleeveVportOpened.class, ForwardingStateMachine::onSleeveVportOpened),
-                    on(AgentEvent.VportLost.class, ForwardingStateMachine::onVportLost),
-                    on(AgentEvent.FlowsUsed.class, ForwardingStateMachine::onFlowsUsed),
-                    on(AgentEvent.Tick.class, ForwardingStateMachine::onTick)));
-
     private final ForwardingState state;
     private final Duration now;
-
-    private interface Case<E> {
-        Transition apply(ForwardingStateMachine machine, E event);
-    }
 
     private ForwardingStateMachine(ForwardingState state, Duration now) {
         this.state = state;
         this.now = now;
-    }
-
-    private static <E> Map.Entry<Class<?>, Case<AgentEvent>> on(Class<E> type, Case<E> handler) {
-        return Map.entry(type, (machine, event) -> handler.apply(machine, type.cast(event)));
     }
 
     /**
@@ -105,9 +51,48 @@ public final class ForwardingStateMachine {
      * @param now time since the agent started, from a monotonic clock
      */
     public static Transition decide(ForwardingState state, AgentEvent event, Duration now) {
-        Transition step =
-                requireNonNull(CASES.get(event.getClass())).apply(new ForwardingStateMachine(state, now), event);
-        return OverlayChoiceReporter.withChoices(state.links(), step);
+        return OverlayChoiceReporter.withChoices(state.links(), new ForwardingStateMachine(state, now).on(event));
+    }
+
+    private Transition on(AgentEvent event) {
+        return switch (event) {
+            case AgentEvent.MeshChanged it -> onMeshChanged(it);
+            case AgentEvent.ConnectionPrepared it -> onConnectionPrepared(it);
+            case AgentEvent.ConnectionConfirmed it -> onConnectionConfirmed(it);
+            case AgentEvent.KeyAgreed it -> onKeyAgreed(it);
+            case AgentEvent.KeyGenerated it -> onKeyGenerated(it);
+            case AgentEvent.AssociationsUsed it -> RekeyPolicy.used(state, it, now);
+            case AgentEvent.AssociationsInstalled it -> onAssociationsInstalled(it);
+            case AgentEvent.EncryptionRefused it -> onEncryptionRefused(it);
+            case AgentEvent.FastdpFailed it -> onFastdpFailed(it);
+            case AgentEvent.SleeveEstablished it -> onSleeveEstablished(it);
+            case AgentEvent.SleeveFailed it -> onSleeveFailed(it);
+            case AgentEvent.SleeveUnanswered it -> onSleeveUnanswered(it);
+            case AgentEvent.SleeveVerified it -> onSleeveVerified(it);
+            case AgentEvent.FrameLearned it -> onFrameLearned(it);
+            case AgentEvent.FrameRelayed it -> onFrameRelayed(it);
+            case AgentEvent.HeartbeatArrived it -> onHeartbeatArrived(it);
+            case AgentEvent.HeartbeatCountRequested it -> onHeartbeatCountRequested(it);
+            case AgentEvent.HeartbeatCountReported it -> onHeartbeatCountReported(it);
+            case AgentEvent.PathMeasured it -> onPathMeasured(it);
+            case AgentEvent.HeartbeatAcknowledged it -> onHeartbeatAcknowledged(it);
+            case AgentEvent.ConnectionStopped it -> onConnectionStopped(it);
+            case AgentEvent.PathsRevoked it -> onPathsRevoked(it);
+            case AgentEvent.FrameMissed it -> onFrameMissed(it);
+            case AgentEvent.EndpointsChanged it -> onEndpointsChanged(it);
+            case AgentEvent.LocalsListed it -> LocalEndpointHandler.listed(state, it, now);
+            case AgentEvent.LocalSeen it -> onLocalSeen(it);
+            case AgentEvent.LocalUnseen it -> onLocalUnseen(it);
+            case AgentEvent.BridgeAddressed it -> onBridgeAddressed(it);
+            case AgentEvent.AttachedListed it -> onAttachedListed(it);
+            case AgentEvent.VportsListed it -> LocalEndpointHandler.listed(state, it, now);
+            case AgentEvent.VxlanVportOpened it -> onVxlanVportOpened(it);
+            case AgentEvent.BridgeVportOpened it -> onBridgeVportOpened(it);
+            case AgentEvent.SleeveVportOpened it -> onSleeveVportOpened(it);
+            case AgentEvent.VportLost it -> onVportLost(it);
+            case AgentEvent.FlowsUsed it -> onFlowsUsed(it);
+            case AgentEvent.Tick it -> onTick(it);
+        };
     }
 
     /** When the next {@link AgentEvent.Tick} is needed if no other event comes first. */

@@ -212,7 +212,7 @@ public final class HostGateway implements HostAttachment, Closeable {
             }
         } finally {
             if (filterRouted()) {
-                var unused = listener.get();
+                var _ = listener.get();
             }
         }
         routed.reportRefused();
@@ -258,7 +258,7 @@ public final class HostGateway implements HostAttachment, Closeable {
     /** Removes addresses of former IPv6 prefixes once no container needs them. */
     public synchronized void expire(Attacher attacher, EndpointTable endpoints) throws IOException {
         if (!ipv6.former().isEmpty() && ipv6.expire(attacher.bridgeAddresses(), bridge, endpoints)) {
-            var unused = changed(true);
+            var _ = changed(true);
         }
     }
 

@@ -46,7 +46,7 @@ public final class KernelScheduler {
 
     /** Queues work behind all that is waiting. */
     public void run(String what, KernelWork work) {
-        var unused = queue(what, work);
+        var _ = queue(what, work);
     }
 
     /** Like {@link #run}, and returns the task's sequence number for {@link #isLast}. */
@@ -65,7 +65,7 @@ public final class KernelScheduler {
     /** Queues work after a delay, once. */
     public void later(Duration delay, String what, KernelWork work) {
         if (!thread.isShutdown()) {
-            var unused = thread.schedule(() -> guarded(what, work), delay.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(() -> guarded(what, work), delay.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -87,7 +87,7 @@ public final class KernelScheduler {
             repeat(untilMultiple < interval / 2 ? untilMultiple + interval : untilMultiple, interval, work);
         };
         try {
-            var unused = thread.schedule(once, delay, TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(once, delay, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("Periodic work ends, because the scheduler is closed");
         }

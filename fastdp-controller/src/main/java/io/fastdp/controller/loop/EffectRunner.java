@@ -10,7 +10,6 @@ import io.fastdp.controller.forwarding.Effect;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.LocalEndpoint;
-import io.fastdp.controller.forwarding.SealedCases;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.path.HeartbeatFrame;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
@@ -26,9 +25,7 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import io.fastdp.sleeve.forwarder.SleevePlan;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -63,7 +60,6 @@ public final class EffectRunner implements AgentLoop.Output {
     private final Consumer<ImmutableMap<MacAddress, ImmutableSet<InetAddress>>> announcer;
     private final Consumer<ForwardingState> observers;
     private final EventSink events;
-    private final ImmutableMap<Class<?>, Consumer<Effect>> handlers = SealedCases.of(Effect.class, handlers());
     private Optional<ShortId> shortId = Optional.empty();
     private final IncrementalSleevePlanner sleevePlanner = new IncrementalSleevePlanner();
     private boolean alone = true;
@@ -131,30 +127,23 @@ public final class EffectRunner implements AgentLoop.Output {
 
     @Override
     public void run(Effect effect) {
-        Objects.requireNonNull(handlers.get(effect.getClass())).accept(effect);
-    }
-
-    private List<Map.Entry<Class<?>, Consumer<Effect>>> handlers() {
-        return List.of(
-                on(Effect.SendFrame.class, it -> programmer.forward(it.frame().bytes(), it.actions())),
-                on(Effect.SendHeartbeat.class, this::sendHeartbeat),
-                on(Effect.ReportHeartbeats.class, it -> overlay.reportHeartbeatCount(it.connection(), it.count())),
-                on(Effect.Acknowledge.class, it -> overlay.acknowledge(it.connection())),
-                on(Effect.Establish.class, it -> overlay.establish(it.connection())),
-                on(Effect.OfferKey.class, it -> overlay.offerKey(it.connection(), it.offer())),
-                on(Effect.RenewKey.class, it -> overlay.renewKey(it.connection())),
-                on(Effect.Fail.class, it -> overlay.fail(it.connection(), it.reason())),
-                on(Effect.OpenVxlanPort.class, it -> dataPath.openVxlanPort(it.udpPort(), programmer.scheduler())),
-                on(Effect.CloseVxlanPort.class, it -> dataPath.closeVxlanPort(it.udpPort(), programmer.scheduler())),
-                on(Effect.OpenBridgePort.class, it -> dataPath.restoreBridgePort(programmer.scheduler())),
-                on(Effect.OpenSleevePort.class, it -> dataPath.restoreSleevePort(programmer.scheduler())),
-                on(Effect.Announce.class, this::announce),
-                on(Effect.LogMtu.class, it -> overlay.logMtu(it.connection(), it.mtu())),
-                on(Effect.Log.class, this::log));
-    }
-
-    private static <E> Map.Entry<Class<?>, Consumer<Effect>> on(Class<E> type, Consumer<E> handler) {
-        return Map.entry(type, effect -> handler.accept(type.cast(effect)));
+        switch (effect) {
+            case Effect.SendFrame it -> programmer.forward(it.frame().bytes(), it.actions());
+            case Effect.SendHeartbeat it -> sendHeartbeat(it);
+            case Effect.ReportHeartbeats it -> overlay.reportHeartbeatCount(it.connection(), it.count());
+            case Effect.Acknowledge it -> overlay.acknowledge(it.connection());
+            case Effect.Establish it -> overlay.establish(it.connection());
+            case Effect.OfferKey it -> overlay.offerKey(it.connection(), it.offer());
+            case Effect.RenewKey it -> overlay.renewKey(it.connection());
+            case Effect.Fail it -> overlay.fail(it.connection(), it.reason());
+            case Effect.OpenVxlanPort it -> dataPath.openVxlanPort(it.udpPort(), programmer.scheduler());
+            case Effect.CloseVxlanPort it -> dataPath.closeVxlanPort(it.udpPort(), programmer.scheduler());
+            case Effect.OpenBridgePort it -> dataPath.restoreBridgePort(programmer.scheduler());
+            case Effect.OpenSleevePort it -> dataPath.restoreSleevePort(programmer.scheduler());
+            case Effect.Announce it -> announce(it);
+            case Effect.LogMtu it -> overlay.logMtu(it.connection(), it.mtu());
+            case Effect.Log it -> log(it);
+        }
     }
 
     private void sendHeartbeat(Effect.SendHeartbeat effect) {

@@ -13,6 +13,7 @@ import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,7 +160,7 @@ public final class HostIsolation implements Closeable {
             route.links().setAlias(link.get().index(), NodeRole.SECONDARY_ALIAS);
             wrong.add("alias");
         }
-        return wrong;
+        return Collections.unmodifiableList(wrong);
     }
 
     /**

@@ -183,7 +183,7 @@ public record SavedState(
     /** Returns this state after checking that all its names and addresses can be parsed. */
     SavedState validated() throws IOException {
         try {
-            var unused = PeerName.parse(name);
+            var _ = PeerName.parse(name);
             routingTable();
             knownPeers();
             endpointClaims();

@@ -117,7 +117,7 @@ class AttachmentServiceTest {
         Transaction<Attached> attempt = attach(false, RequestedAddress.ANY);
         CompletableFuture<AllocatorReply> answer =
                 bridge.waiting.values().iterator().next();
-        var unused = attempt.result().handle((made, failure) -> {
+        var _ = attempt.result().handle((made, failure) -> {
             bridge.held.put("c1", FIXED);
             return answer.complete(new AllocatorReply.Addresses(List.of(FIXED), true));
         });

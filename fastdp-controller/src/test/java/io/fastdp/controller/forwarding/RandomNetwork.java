@@ -14,6 +14,7 @@ import io.fastdp.odp.VportNumber;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -148,14 +149,11 @@ public final class RandomNetwork {
                 hits.isEmpty() ? missed(at, source, destination) : hits.get(0).actions();
         Optional<TunnelKey> tunnel = Optional.empty();
         for (Action action : actions) {
-            if (action instanceof Action.SetTunnel set) {
-                tunnel = Optional.of(set.tunnel());
-            } else if (action instanceof Action.Recirc recirc) {
-                queue.add(new Arrival(at.node(), recirc.id(), at.inPort(), at.tunnel()));
-            } else if (action instanceof Action.Output output) {
-                output(at, output.port(), tunnel, queue, walk);
-            } else {
-                walk.misses().add("peer " + at.node() + " does " + action + " with " + frame);
+            switch (action) {
+                case Action.SetTunnel set -> tunnel = Optional.of(set.tunnel());
+                case Action.Recirc recirc -> queue.add(new Arrival(at.node(), recirc.id(), at.inPort(), at.tunnel()));
+                case Action.Output output -> output(at, output.port(), tunnel, queue, walk);
+                default -> walk.misses().add("peer " + at.node() + " does " + action + " with " + frame);
             }
         }
     }
@@ -208,7 +206,7 @@ public final class RandomNetwork {
             }
         }
         put(agent);
-        return actions;
+        return Collections.unmodifiableList(actions);
     }
 
     private void output(Arrival at, VportNumber port, Optional<TunnelKey> tunnel, Queue<Arrival> queue, Walk walk) {

@@ -168,29 +168,23 @@ class AgentLoopTest {
 
         @Override
         public void run(Effect any) {
-            if (any instanceof Effect.SendFrame) {
-                call("frame");
-            } else if (any instanceof Effect.SendHeartbeat effect) {
-                call("heartbeat " + effect.neighbour().connectionUid());
-            } else if (any instanceof Effect.Acknowledge) {
-                call("acknowledge");
-            } else if (any instanceof Effect.Establish) {
-                call("establish");
-            } else if (any instanceof Effect.OpenVxlanPort) {
-                call("open");
-            } else if (any instanceof Effect.Announce effect) {
-                call("announce " + effect.local().size());
-                if (failures.getAndDecrement() > 0) {
-                    throw new IllegalStateException("on purpose");
+            switch (any) {
+                case Effect.SendFrame _ -> call("frame");
+                case Effect.SendHeartbeat effect ->
+                    call("heartbeat " + effect.neighbour().connectionUid());
+                case Effect.Acknowledge _ -> call("acknowledge");
+                case Effect.Establish _ -> call("establish");
+                case Effect.OpenVxlanPort _ -> call("open");
+                case Effect.Announce effect -> {
+                    call("announce " + effect.local().size());
+                    if (failures.getAndDecrement() > 0) {
+                        throw new IllegalStateException("on purpose");
+                    }
                 }
-            } else if (any instanceof Effect.CloseVxlanPort) {
-                call("closeVxlanPort");
-            } else if (any instanceof Effect.LogMtu) {
-                call("tellMtu");
-            } else if (any instanceof Effect.Log) {
-                call("tell");
-            } else {
-                throw new AssertionError("not expected: " + any);
+                case Effect.CloseVxlanPort _ -> call("closeVxlanPort");
+                case Effect.LogMtu _ -> call("tellMtu");
+                case Effect.Log _ -> call("tell");
+                default -> throw new AssertionError("not expected: " + any);
             }
         }
     }

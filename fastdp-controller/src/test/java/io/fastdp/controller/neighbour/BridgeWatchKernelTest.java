@@ -330,7 +330,7 @@ class BridgeWatchKernelTest {
             await(AgentEvent.LocalsListed.class::isInstance);
             shell("for n in 1 2; do ip link add tunnel$n master weave type vxlan id $n dstport 6784; done");
             awaitNotifications("192.0.2.1");
-            var unused = neighbours.notifications().takeRemotesChanged();
+            var _ = neighbours.notifications().takeRemotesChanged();
 
             shell("bridge fdb append 00:00:00:00:00:00 dev tunnel1 dst 192.0.2.9");
             awaitNotifications("192.0.2.2");

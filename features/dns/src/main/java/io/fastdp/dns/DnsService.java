@@ -129,7 +129,7 @@ public final class DnsService implements AutoCloseable {
     /** A Docker container asks from its address on Docker's bridge, but is known by that on the container network. */
     private void report(InetAddress source, SharedResource resource) {
         if (isReporting.compareAndSet(false, true)) {
-            var unused = clients.identify(source, true).whenComplete((client, failure) -> {
+            var _ = clients.identify(source, true).whenComplete((client, failure) -> {
                 shares.record(
                         client != null && client.isAttached()
                                 ? client.subnets().get(0).address()
@@ -295,7 +295,7 @@ public final class DnsService implements AutoCloseable {
         clients.close();
         // A busy loop may not have closed the sockets yet, and must not accept a client while it shuts down.
         Threads.executeOrDrop(loop, () -> {
-            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         });
     }
 }

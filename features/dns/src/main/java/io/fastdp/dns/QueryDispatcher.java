@@ -144,7 +144,7 @@ final class QueryDispatcher {
 
     private CompletableFuture<Boolean> after(Duration delay) {
         CompletableFuture<Boolean> due = new CompletableFuture<>();
-        var unused = loop.schedule(() -> due.complete(true), delay.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(() -> due.complete(true), delay.toMillis(), TimeUnit.MILLISECONDS);
         return due;
     }
 

@@ -50,7 +50,7 @@ class QueryDispatcherTest {
     @AfterEach
     void close() {
         outside.close();
-        var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
     private void add(String name, String container, String address) {

@@ -37,7 +37,7 @@ class UpstreamForwarderTest {
     void close() {
         first.close();
         second.close();
-        var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
     private UpstreamForwarder upstream() {

@@ -75,7 +75,8 @@ final class CacheHooks {
     boolean reconcile(Hook hook, Optional<BpfProgram> wanted) throws NetlinkException {
         List<Integer> others = new ArrayList<>(tcx.programs(hook));
         Deque<BpfProgram> missing = new ArrayDeque<>();
-        if (wanted.isPresent() && !others.remove((Integer) wanted.get().id())) {
+        if (wanted.isPresent()
+                && !others.remove(/* element */ (Integer) wanted.get().id())) {
             missing.add(wanted.get());
         }
         int outdated = visitOwn(others, old -> {

@@ -180,7 +180,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
                 if (!awaited.getAsBoolean()) {
                     throw new CancellationException("the caller has cancelled the request");
                 }
-                var unused = attempt().whenComplete((address, failure) -> {
+                var _ = attempt().whenComplete((address, failure) -> {
                     if (failure == null) {
                         result.complete(address);
                     } else {

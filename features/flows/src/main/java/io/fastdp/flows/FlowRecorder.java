@@ -301,7 +301,7 @@ public final class FlowRecorder implements AutoCloseable {
      */
     private void renewOpenConnections() {
         Set<InetAddress> local = leases.all().stream().map(Lease::address).collect(Collectors.toSet());
-        var unused = new ConntrackReader(node.kernel())
+        var _ = new ConntrackReader(node.kernel())
                 .read(local)
                 .thenAccept(open -> {
                     Interval now = new Interval(Interval.now(), Interval.now());

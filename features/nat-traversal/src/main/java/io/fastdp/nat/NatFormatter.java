@@ -4,6 +4,7 @@ import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +50,6 @@ final class NatFormatter {
                     obstacle.advice()));
         });
         all.sort(Comparator.comparing(NatReport.Waiting::name));
-        return all;
+        return Collections.unmodifiableList(all);
     }
 }

@@ -30,6 +30,7 @@ import io.fastdp.policy.table.RuleAction;
 import io.fastdp.policy.table.SetSpec;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -162,7 +163,7 @@ final class RuleCompiler {
             } else if (peer instanceof IpBlock block
                     && IpVersion.of(block.network().address()) == family) {
                 blocks.addAll(addresses(block, family));
-                (block.includesForwarded() ? blocks : listed)
+                (block.includesForwarded() ? Collections.unmodifiableList(blocks) : listed)
                         .addAll(nodes(family, node -> !block.contains(node.bridgeAddress()) && node.isIn(block)));
                 excepted.addAll(nodes(family, node -> block.contains(node.bridgeAddress()) && !node.isIn(block)));
             }
@@ -181,7 +182,7 @@ final class RuleCompiler {
         if (!excepted.isEmpty()) {
             any.add(nodes(excepted, family, FilterChains.unlabelled(family)));
         }
-        return any;
+        return Collections.unmodifiableList(any);
     }
 
     private List<Range> addresses(IpBlock block, IpVersion family) {
@@ -225,7 +226,7 @@ final class RuleCompiler {
         }
         List<List<Match>> any = new ArrayList<>();
         all.forEach((protocol, numbers) -> any.add(numbers(protocol, Ranges.union(numbers))));
-        return any;
+        return Collections.unmodifiableList(any);
     }
 
     private List<Match> numbers(Protocol protocol, List<Range> union) {

@@ -48,23 +48,21 @@ public final class IptablesSyntax {
     }
 
     private void match(FilterMatch match) {
-        if (match instanceof FilterMatch.Device device) {
-            add(device.is(), device.incoming() ? "-i" : "-o", device.name());
-        } else if (match instanceof FilterMatch.Network network) {
-            add(network.is(), network.source() ? "-s" : "-d", network.network().toString());
-        } else if (match instanceof FilterMatch.Port port) {
-            String name = port.protocol().name().toLowerCase(Locale.ROOT);
-            add("-p", name, "-m", name, "--dport", Integer.toString(port.port()));
-        } else if (match instanceof FilterMatch.NonLocalSource) {
-            add("-m", "addrtype", "!", "--src-type", "LOCAL");
-        } else if (match instanceof FilterMatch.Conntrack conntrack) {
-            connection(conntrack.state(), conntrack.is());
-        } else if (match instanceof FilterMatch.OwnedDestination) {
-            add("-m", "set", "--match-set", HostRules.OWNED, "dst");
-        } else if (match instanceof FilterMatch.Bridged) {
-            add("-m", "physdev", "--physdev-is-bridged");
-        } else {
-            throw new IllegalArgumentException("unknown case: " + match);
+        switch (match) {
+            case FilterMatch.Device device -> add(device.is(), device.incoming() ? "-i" : "-o", device.name());
+            case FilterMatch.Network network ->
+                add(
+                        network.is(),
+                        network.source() ? "-s" : "-d",
+                        network.network().toString());
+            case FilterMatch.Port port -> {
+                String name = port.protocol().name().toLowerCase(Locale.ROOT);
+                add("-p", name, "-m", name, "--dport", Integer.toString(port.port()));
+            }
+            case FilterMatch.NonLocalSource _ -> add("-m", "addrtype", "!", "--src-type", "LOCAL");
+            case FilterMatch.Conntrack conntrack -> connection(conntrack.state(), conntrack.is());
+            case FilterMatch.OwnedDestination _ -> add("-m", "set", "--match-set", HostRules.OWNED, "dst");
+            case FilterMatch.Bridged _ -> add("-m", "physdev", "--physdev-is-bridged");
         }
     }
 

@@ -94,34 +94,32 @@ final class NftablesEncoder {
     }
 
     private static NftRule.Builder add(FilterMatch match, NftRule.Builder rule) {
-        if (match instanceof FilterMatch.Device device) {
-            return device.incoming()
-                    ? rule.incoming(device.name(), device.is())
-                    : rule.outgoing(device.name(), device.is());
-        } else if (match instanceof FilterMatch.Network network) {
-            return network.source()
-                    ? rule.source(network.network(), network.is())
-                    : rule.destination(network.network(), network.is());
-        } else if (match instanceof FilterMatch.Port port) {
-            return rule.destinationPort(port.protocol() == Protocol.TCP ? TCP : UDP, port.port());
-        } else if (match instanceof FilterMatch.NonLocalSource) {
-            return rule.sourceIsNotLocal();
-        } else if (match instanceof FilterMatch.Conntrack conntrack) {
-            return switch (conntrack.state()) {
-                case NEW -> rule.isNew(conntrack.is());
-                case ESTABLISHED -> rule.established(conntrack.is());
-                case DNAT ->
-                    rule.anyBit(
-                            PacketField.CONNECTION_STATUS,
-                            FieldValue.u32(TrackedConnection.DESTINATION_NAT),
-                            conntrack.is());
-            };
-        } else if (match instanceof FilterMatch.OwnedDestination) {
-            return rule.destinationIn(HostRules.OWNED);
-        } else if (match instanceof FilterMatch.Bridged) {
-            // After routing, only bridged packets and the host's own have no input device. This needs Linux 5.5.
-            return rule.is(PacketField.INCOMING_INDEX, FieldValue.u32(0)).sourceIsNotLocal();
-        }
-        throw new IllegalArgumentException("unknown case: " + match);
+        return switch (match) {
+            case FilterMatch.Device device ->
+                device.incoming()
+                        ? rule.incoming(device.name(), device.is())
+                        : rule.outgoing(device.name(), device.is());
+            case FilterMatch.Network network ->
+                network.source()
+                        ? rule.source(network.network(), network.is())
+                        : rule.destination(network.network(), network.is());
+            case FilterMatch.Port port ->
+                rule.destinationPort(port.protocol() == Protocol.TCP ? TCP : UDP, port.port());
+            case FilterMatch.NonLocalSource _ -> rule.sourceIsNotLocal();
+            case FilterMatch.Conntrack conntrack ->
+                switch (conntrack.state()) {
+                    case NEW -> rule.isNew(conntrack.is());
+                    case ESTABLISHED -> rule.established(conntrack.is());
+                    case DNAT ->
+                        rule.anyBit(
+                                PacketField.CONNECTION_STATUS,
+                                FieldValue.u32(TrackedConnection.DESTINATION_NAT),
+                                conntrack.is());
+                };
+            case FilterMatch.OwnedDestination _ -> rule.destinationIn(HostRules.OWNED);
+            case FilterMatch.Bridged _ ->
+                // After routing, only bridged packets and the host's own have no input device. This needs Linux 5.5.
+                rule.is(PacketField.INCOMING_INDEX, FieldValue.u32(0)).sourceIsNotLocal();
+        };
     }
 }

@@ -29,28 +29,19 @@ final class ReplayedState {
     private OptionalLong weaveNetTransaction = OptionalLong.empty();
 
     void apply(SavedChange change) {
-        if (change instanceof Allocation allocation) {
-            apply(allocation.change());
-        } else if (change instanceof TargetsChanged changed) {
-            targets = changed.targets();
-        } else if (change instanceof WeaveNetDataImported read) {
-            weaveNetTransaction = OptionalLong.of(read.transaction());
-        } else {
-            throw new IllegalArgumentException("unknown case: " + change);
+        switch (change) {
+            case Allocation allocation -> apply(allocation.change());
+            case TargetsChanged changed -> targets = changed.targets();
+            case WeaveNetDataImported read -> weaveNetTransaction = OptionalLong.of(read.transaction());
         }
     }
 
     private void apply(AllocatorChange change) {
-        if (change instanceof AssignmentChanged changed) {
-            assignments.put(changed.identifier(), changed.assignment());
-        } else if (change instanceof AssignmentsCleared) {
-            assignments.clear();
-        } else if (change instanceof RingChanged changed) {
-            ring = Optional.of(changed.ring());
-        } else if (change instanceof MetadataChanged changed) {
-            metadata = changed.metadata();
-        } else {
-            throw new IllegalArgumentException("unknown case: " + change);
+        switch (change) {
+            case AssignmentChanged changed -> assignments.put(changed.identifier(), changed.assignment());
+            case AssignmentsCleared _ -> assignments.clear();
+            case RingChanged changed -> ring = Optional.of(changed.ring());
+            case MetadataChanged changed -> metadata = changed.metadata();
         }
     }
 

@@ -71,7 +71,7 @@ public sealed interface SplitBrainResolution {
     static Comparator<Ring> precedence(Predicate<PeerName> weaveNet) {
         return Comparator.<Ring, Boolean>comparing(ring -> !ring.involves(weaveNet))
                 .thenComparing(ring -> ring.entries().size() == 1)
-                .thenComparing(ring -> -ring.seeds().size())
+                .thenComparingInt(ring -> -ring.seeds().size())
                 .thenComparing(Ring::seeds, SplitBrainResolution::compareNames);
     }
 

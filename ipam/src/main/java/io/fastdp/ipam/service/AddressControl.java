@@ -27,7 +27,7 @@ public interface AddressControl {
 
     /** Releases all addresses of an identifier, without waiting for the reply. */
     default void release(String identifier) {
-        var unused = ask(n -> new AllocatorEvent.Delete(n, identifier));
+        var _ = ask(n -> new AllocatorEvent.Delete(n, identifier));
     }
 
     /** All addresses by identifier. */

@@ -112,12 +112,11 @@ final class NftCodec {
                 case Nft.NFTA_CHAIN_HOOK -> {
                     AttributeReader at = from.nested();
                     while (at.next()) {
-                        if (at.type() == Nft.NFTA_HOOK_HOOKNUM) {
-                            hook = NftHook.of(at.be32());
-                        } else if (at.type() == Nft.NFTA_HOOK_PRIORITY) {
-                            priority = at.be32();
-                        } else if (at.type() == Nft.NFTA_HOOK_DEV) {
-                            device = at.string();
+                        switch (at.type()) {
+                            case Nft.NFTA_HOOK_HOOKNUM -> hook = NftHook.of(at.be32());
+                            case Nft.NFTA_HOOK_PRIORITY -> priority = at.be32();
+                            case Nft.NFTA_HOOK_DEV -> device = at.string();
+                            default -> {}
                         }
                     }
                 }

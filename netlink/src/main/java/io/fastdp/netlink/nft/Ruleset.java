@@ -204,7 +204,7 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
                 .flatMap(table -> table.getValue().values().stream())
                 .filter(chain ->
                         chain.entry().filter(entry -> entry.hook() == hook).isPresent())
-                .sorted(Comparator.comparing(
+                .sorted(Comparator.comparingInt(
                         chain -> chain.entry().orElseThrow().priority()))
                 .toList();
     }

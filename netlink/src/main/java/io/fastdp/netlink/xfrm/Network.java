@@ -20,7 +20,7 @@ public record Network(InetAddress first, int prefixLength) {
 
     /** Checks the prefix length. */
     public Network {
-        var unused = new IpPrefix(first, prefixLength);
+        var _ = new IpPrefix(first, prefixLength);
     }
 
     /** One host alone. */

@@ -4,6 +4,7 @@ import io.fastdp.netlink.NativeMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -56,7 +57,7 @@ final class Frames {
         while (cutter.hasNext()) {
             pieces.add(copy(target, 0, cutter.next(target, 0)));
         }
-        return pieces;
+        return Collections.unmodifiableList(pieces);
     }
 
     static ByteBuffer copy(ByteBuffer bytes, int from, int length) {

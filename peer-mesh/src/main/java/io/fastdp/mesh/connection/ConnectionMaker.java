@@ -331,7 +331,7 @@ public final class ConnectionMaker {
         addDirect(snapshot, valid);
         addLearnt(known, snapshot, valid);
         addHinted(snapshot, valid);
-        valid.forEach((address, met) -> targets.computeIfAbsent(address, unused -> new DialTarget(now, met)));
+        valid.forEach((address, met) -> targets.computeIfAbsent(address, _ -> new DialTarget(now, met)));
         Set<InetSocketAddress> directAddresses = directAddresses();
         suspendOrDrop(now, valid, directAddresses, snapshot);
         return dueNow(now, directAddresses, allConnections);

@@ -17,7 +17,7 @@ public final class SystemResolver implements NameResolver {
     @Override
     public CompletionStage<InetAddress> resolve(String host) {
         CompletableFuture<InetAddress> result = new CompletableFuture<>();
-        var unused = resolveAll(host).whenComplete((all, error) -> {
+        var _ = resolveAll(host).whenComplete((all, error) -> {
             if (error == null) {
                 result.complete(all.get(0));
             } else {

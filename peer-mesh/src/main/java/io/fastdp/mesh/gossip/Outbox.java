@@ -84,7 +84,7 @@ public final class Outbox {
     }
 
     private Pending pending(String channel) {
-        return channels.computeIfAbsent(channel, unused -> new Pending());
+        return channels.computeIfAbsent(channel, _ -> new Pending());
     }
 
     private static final class Pending {

@@ -14,7 +14,7 @@ public final class VirtualScheduler implements MeshScheduler {
     private static final Instant EPOCH = Instant.parse("2024-05-06T07:08:09Z");
 
     private final PriorityQueue<Task> queue =
-            new PriorityQueue<>(Comparator.comparing(Task::at).thenComparing(Task::number));
+            new PriorityQueue<>(Comparator.comparing(Task::at).thenComparingLong(Task::number));
     private Duration now = Duration.ZERO;
     private long numbers;
 

@@ -90,17 +90,15 @@ final class GobTypes {
 
     private static Definition descriptor(GobInput in) throws ProtocolException {
         int kind = nextField(END, in);
-        Definition definition;
-        if (kind == SLICE_DESCRIPTOR) {
-            definition = new SliceDefinition(ids(in)[1]);
-        } else if (kind == MAP_DESCRIPTOR) {
-            int[] ids = ids(in);
-            definition = new MapDefinition(ids[1], ids[2]);
-        } else if (kind == STRUCT_DESCRIPTOR) {
-            definition = new StructDefinition(structFields(in));
-        } else {
-            throw in.malformed("type descriptor of unknown kind " + kind);
-        }
+        Definition definition = switch (kind) {
+            case SLICE_DESCRIPTOR -> new SliceDefinition(ids(in)[1]);
+            case MAP_DESCRIPTOR -> {
+                int[] ids = ids(in);
+                yield new MapDefinition(ids[1], ids[2]);
+            }
+            case STRUCT_DESCRIPTOR -> new StructDefinition(structFields(in));
+            default -> throw in.malformed("type descriptor of unknown kind " + kind);
+        };
         if (nextField(kind, in) != END || in.remaining() != 0) {
             throw in.malformed("type descriptor goes on behind its end");
         }

@@ -21,12 +21,27 @@ final class MessageCodec {
     static final int OVERLAY_CONTROL = 7;
 
     private static final ProtocolMessage HEARTBEAT_MESSAGE = new Heartbeat();
-    private static final Encoder ENCODER = new Encoder();
 
     private MessageCodec() {}
 
-    static byte[] encode(ProtocolMessage message) throws ProtocolException {
-        return message.dispatch(ENCODER);
+    static byte[] encode(ProtocolMessage message) {
+        return switch (message) {
+            case Heartbeat _ -> new byte[] {HEARTBEAT};
+            case LegacyOverlay it -> join(it.body().shared(), it.tag());
+            case Gossip it -> gossip(GOSSIP, it.channel(), it.payload(), it.sender());
+            case GossipUnicast it -> gossip(GOSSIP_UNICAST, it.channel(), it.payload(), it.source(), it.destination());
+            case GossipBroadcast it -> gossip(GOSSIP_BROADCAST, it.channel(), it.payload(), it.source());
+            case OverlayControl it -> join(it.body().shared(), OVERLAY_CONTROL, it.index(), it.tag());
+            case Unknown it -> join(it.body().shared(), it.tag());
+        };
+    }
+
+    private static byte[] gossip(int tag, String channel, Octets payload, PeerName... peers) {
+        GobWriter writer = GobWriter.open().text(channel);
+        for (PeerName peer : peers) {
+            writer.unsigned(peer.value());
+        }
+        return join(writer.bytes(payload.shared()).toBytes(), tag);
     }
 
     /** Decodes a message of at least one octet. */
@@ -84,57 +99,12 @@ final class MessageCodec {
         return new OverlayControl(body[0] & 0xff, body[1] & 0xff, rest);
     }
 
-    private static final class Encoder implements ProtocolMessage.Handler<byte[]> {
-        @Override
-        public byte[] onHeartbeat(Heartbeat message) {
-            return new byte[] {HEARTBEAT};
+    private static byte[] join(byte[] body, int... head) {
+        byte[] joined = new byte[head.length + body.length];
+        for (int i = 0; i < head.length; i++) {
+            joined[i] = (byte) head[i];
         }
-
-        @Override
-        public byte[] onLegacyOverlay(LegacyOverlay message) {
-            return join(message.body().shared(), message.tag());
-        }
-
-        @Override
-        public byte[] onGossip(Gossip message) {
-            GobWriter writer = GobWriter.open().text(message.channel());
-            writer.unsigned(message.sender().value()).bytes(message.payload().shared());
-            return join(writer.toBytes(), GOSSIP);
-        }
-
-        @Override
-        public byte[] onGossipUnicast(GossipUnicast message) {
-            GobWriter writer = GobWriter.open().text(message.channel());
-            writer.unsigned(message.source().value())
-                    .unsigned(message.destination().value())
-                    .bytes(message.payload().shared());
-            return join(writer.toBytes(), GOSSIP_UNICAST);
-        }
-
-        @Override
-        public byte[] onGossipBroadcast(GossipBroadcast message) {
-            GobWriter writer = GobWriter.open().text(message.channel());
-            writer.unsigned(message.source().value()).bytes(message.payload().shared());
-            return join(writer.toBytes(), GOSSIP_BROADCAST);
-        }
-
-        @Override
-        public byte[] onOverlayControl(OverlayControl message) {
-            return join(message.body().shared(), OVERLAY_CONTROL, message.index(), message.tag());
-        }
-
-        @Override
-        public byte[] onUnknown(Unknown message) {
-            return join(message.body().shared(), message.tag());
-        }
-
-        private static byte[] join(byte[] body, int... head) {
-            byte[] joined = new byte[head.length + body.length];
-            for (int i = 0; i < head.length; i++) {
-                joined[i] = (byte) head[i];
-            }
-            System.arraycopy(body, 0, joined, head.length, body.length);
-            return joined;
-        }
+        System.arraycopy(body, 0, joined, head.length, body.length);
+        return joined;
     }
 }

@@ -7,44 +7,8 @@ import io.fastdp.mesh.peer.PeerName;
  * Immutable.
  */
 public sealed interface ProtocolMessage {
-    /** Calls the handler's method for this kind of message. */
-    <R> R dispatch(Handler<R> handler) throws ProtocolException;
-
-    /**
-     * One method for each kind of message, so that a new kind does not compile until every handler covers it.
-     *
-     * @param <R> result of the handler
-     */
-    interface Handler<R> {
-        /** Handles a heartbeat. */
-        R onHeartbeat(Heartbeat message) throws ProtocolException;
-
-        /** Handles overlay control without an index. */
-        R onLegacyOverlay(LegacyOverlay message) throws ProtocolException;
-
-        /** Handles a neighbour's state of a channel. */
-        R onGossip(Gossip message) throws ProtocolException;
-
-        /** Handles a message from peer to peer. */
-        R onGossipUnicast(GossipUnicast message) throws ProtocolException;
-
-        /** Handles a message from one peer to all. */
-        R onGossipBroadcast(GossipBroadcast message) throws ProtocolException;
-
-        /** Handles overlay control. */
-        R onOverlayControl(OverlayControl message) throws ProtocolException;
-
-        /** Handles a message of unknown tag. */
-        R onUnknown(Unknown message) throws ProtocolException;
-    }
-
     /** Keeps the connection alive; carries nothing. */
-    record Heartbeat() implements ProtocolMessage {
-        @Override
-        public <R> R dispatch(Handler<R> handler) throws ProtocolException {
-            return handler.onHeartbeat(this);
-        }
-    }
+    record Heartbeat() implements ProtocolMessage {}
 
     /**
      * Overlay control without an overlay index, as spoken with peers that offer no overlays.
@@ -56,11 +20,6 @@ public sealed interface ProtocolMessage {
         public LegacyOverlay {
             requireRange("legacy overlay control tag", tag, 1, 3);
         }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) throws ProtocolException {
-            return handler.onLegacyOverlay(this);
-        }
     }
 
     /**
@@ -70,12 +29,7 @@ public sealed interface ProtocolMessage {
      * @param sender the neighbour that sent it, rewritten at each hop
      * @param payload meaning known to the channel
      */
-    record Gossip(String channel, PeerName sender, Octets payload) implements ProtocolMessage {
-        @Override
-        public <R> R dispatch(Handler<R> handler) throws ProtocolException {
-            return handler.onGossip(this);
-        }
-    }
+    record Gossip(String channel, PeerName sender, Octets payload) implements ProtocolMessage {}
 
     /**
      * A channel's message from one peer to another.
@@ -86,12 +40,7 @@ public sealed interface ProtocolMessage {
      * @param payload meaning known to the channel
      */
     record GossipUnicast(String channel, PeerName source, PeerName destination, Octets payload)
-            implements ProtocolMessage {
-        @Override
-        public <R> R dispatch(Handler<R> handler) throws ProtocolException {
-            return handler.onGossipUnicast(this);
-        }
-    }
+            implements ProtocolMessage {}
 
     /**
      * A channel's message from one peer to all.
@@ -100,12 +49,7 @@ public sealed interface ProtocolMessage {
      * @param source the originator
      * @param payload meaning known to the channel
      */
-    record GossipBroadcast(String channel, PeerName source, Octets payload) implements ProtocolMessage {
-        @Override
-        public <R> R dispatch(Handler<R> handler) throws ProtocolException {
-            return handler.onGossipBroadcast(this);
-        }
-    }
+    record GossipBroadcast(String channel, PeerName source, Octets payload) implements ProtocolMessage {}
 
     /**
      * A control message for one of the overlays that both ends offer. Never send an index beyond the common overlays:
@@ -120,11 +64,6 @@ public sealed interface ProtocolMessage {
             requireRange("overlay index", index, 0, 0xff);
             requireRange("overlay control tag", tag, 0, 0xff);
         }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) throws ProtocolException {
-            return handler.onOverlayControl(this);
-        }
     }
 
     /**
@@ -136,11 +75,6 @@ public sealed interface ProtocolMessage {
     record Unknown(int tag, Octets body) implements ProtocolMessage {
         public Unknown {
             requireRange("unknown message tag", tag, 8, 0xff);
-        }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) throws ProtocolException {
-            return handler.onUnknown(this);
         }
     }
 

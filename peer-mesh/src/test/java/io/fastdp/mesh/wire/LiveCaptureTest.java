@@ -101,8 +101,8 @@ class LiveCaptureTest {
                     featuresRead = true;
                 }
             }
-            while (featuresRead) {
-                Optional<ProtocolMessage> message = framer.next();
+            while (true) {
+                Optional<ProtocolMessage> message = featuresRead ? framer.next() : Optional.empty();
                 if (message.isEmpty()) {
                     break;
                 }
@@ -133,7 +133,7 @@ class LiveCaptureTest {
     }
 
     private static void assertTopologyRoundTrips(ProtocolMessage message) throws ProtocolException {
-        Optional<byte[]> payload = message.dispatch(new TopologyPayload());
+        Optional<byte[]> payload = topologyPayload(message);
         if (payload.isPresent()) {
             List<PeerDescription> peers = TopologyCodec.decode(payload.get());
 
@@ -161,46 +161,22 @@ class LiveCaptureTest {
     }
 
     /** Picks the payload of topology gossip and checks that other payloads are at least gob streams. */
-    private static final class TopologyPayload implements ProtocolMessage.Handler<Optional<byte[]>> {
-        @Override
-        public Optional<byte[]> onHeartbeat(ProtocolMessage.Heartbeat message) {
-            return Optional.empty();
-        }
+    private static Optional<byte[]> topologyPayload(ProtocolMessage message) {
+        return switch (message) {
+            case Gossip it -> topology(it.channel(), it.payload());
+            case GossipBroadcast it -> topology(it.channel(), it.payload());
+            case GossipUnicast it -> {
+                assertThat(it.channel()).isNotEqualTo("topology");
+                yield Optional.empty();
+            }
+            case ProtocolMessage.Heartbeat _, ProtocolMessage.LegacyOverlay _, ProtocolMessage.OverlayControl _ ->
+                Optional.empty();
+            case ProtocolMessage.Unknown _ -> throw new AssertionError("real routers send no unknown tag: " + message);
+        };
+    }
 
-        @Override
-        public Optional<byte[]> onLegacyOverlay(ProtocolMessage.LegacyOverlay message) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<byte[]> onGossip(Gossip message) {
-            return topology(message.channel(), message.payload());
-        }
-
-        @Override
-        public Optional<byte[]> onGossipUnicast(GossipUnicast message) {
-            assertThat(message.channel()).isNotEqualTo("topology");
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<byte[]> onGossipBroadcast(GossipBroadcast message) {
-            return topology(message.channel(), message.payload());
-        }
-
-        @Override
-        public Optional<byte[]> onOverlayControl(ProtocolMessage.OverlayControl message) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<byte[]> onUnknown(ProtocolMessage.Unknown message) {
-            throw new AssertionError("real routers send no unknown tag: " + message);
-        }
-
-        private static Optional<byte[]> topology(String channel, Octets payload) {
-            assertThat(channel).isIn("topology", "IPallocation", "nameserver");
-            return channel.equals("topology") ? Optional.of(payload.toArray()) : Optional.empty();
-        }
+    private static Optional<byte[]> topology(String channel, Octets payload) {
+        assertThat(channel).isIn("topology", "IPallocation", "nameserver");
+        return channel.equals("topology") ? Optional.of(payload.toArray()) : Optional.empty();
     }
 }

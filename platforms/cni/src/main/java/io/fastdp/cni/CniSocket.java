@@ -91,7 +91,7 @@ public final class CniSocket implements Closeable {
             return;
         }
         threads.execute(() -> {
-            var unused = serve(call, startNanos).whenComplete((done, failure) -> {
+            var _ = serve(call, startNanos).whenComplete((done, failure) -> {
                 pendingCalls.decrementAndGet();
                 if (failure != null) {
                     // After a timeout the runtime sends a DEL.

@@ -15,7 +15,7 @@ record PreviousResult(JsonField json) {
 
     /** Throws {@link IllegalArgumentException} if the field is no valid result. */
     static PreviousResult of(JsonField json) {
-        var unused = CniResult.read(json);
+        var _ = CniResult.read(json);
         return new PreviousResult(json);
     }
 

@@ -60,7 +60,7 @@ final class AddressReserver {
     synchronized void claim(Inet4Address address) {
         Cidr wanted = listed.getOrDefault(address, requested.get(address));
         if (wanted != null && allocator.isPresent()) {
-            var unused = allocator
+            var _ = allocator
                     .get()
                     .ask(n -> new AllocatorEvent.Claim(
                             n, AttachmentService.reservationOf(address), wanted, false, false));

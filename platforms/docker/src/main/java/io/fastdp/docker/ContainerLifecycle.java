@@ -145,7 +145,7 @@ final class ContainerLifecycle {
         Set.copyOf(running.keySet()).stream().filter(id -> !live.contains(id)).forEach(this::stopped);
         names.ifPresent(it -> it.table().remove(each -> each.isOfDocker() && !live.contains(each.container())));
         attachments.addresses().ifPresent(addresses -> {
-            var unused = addresses
+            var _ = addresses
                     .allAddresses()
                     .thenAccept(all -> all.keySet().stream()
                             .filter(owner ->
@@ -258,7 +258,7 @@ final class ContainerLifecycle {
         problems.remove(container.id());
         CompletableFuture<List<Inet4Address>> result = attachInterfaces(container, wanted);
         run.attaching = Optional.of(result);
-        var unused = result.whenCompleteAsync(
+        var _ = result.whenCompleteAsync(
                 (attached, failure) -> {
                     if (!run.equals(running.get(container.id()))) {
                         return;
@@ -293,7 +293,7 @@ final class ContainerLifecycle {
                 attach(run);
             }
         };
-        var unused = thread.schedule(retry, IMAGE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.schedule(retry, IMAGE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Each isolated network gets an interface of its own. Cancelling the result cancels those that are not ready. */
@@ -318,7 +318,7 @@ final class ContainerLifecycle {
                         .flatMap(each -> each.join().addresses().stream())
                         .map(Cidr::address)
                         .toList());
-        var unused = result.whenComplete((done, failure) -> all.forEach(each -> each.cancel(false)));
+        var _ = result.whenComplete((done, failure) -> all.forEach(each -> each.cancel(false)));
         return result;
     }
 
@@ -374,7 +374,7 @@ final class ContainerLifecycle {
     }
 
     private void releaseLater(String id) {
-        var unused = thread.schedule(() -> release(id), RELEASE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.schedule(() -> release(id), RELEASE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Handles a removed container. Also releases the addresses that {@code fastdp attach} assigned under its id. */
@@ -382,7 +382,7 @@ final class ContainerLifecycle {
         stopped(id);
         release(id);
         attachments.addresses().ifPresent(addresses -> {
-            var unused = addresses
+            var _ = addresses
                     .allAddresses()
                     .thenAccept(all -> all.keySet().stream()
                             .filter(owner -> owner.equals(id) || owner.startsWith(id + ":"))

@@ -133,7 +133,7 @@ public final class DockerIntegration implements Closeable {
             Threads.start(
                     "fastdp-docker-plugin",
                     () -> LocalSocket.accept(server::accept, call -> host.calls.execute(() -> host.serve(call))));
-            var unused = host.thread.scheduleWithFixedDelay(
+            var _ = host.thread.scheduleWithFixedDelay(
                     () -> host.calls.execute(() -> runBestEffort(host.endpoints::sweep)),
                     0,
                     SWEEP_INTERVAL.toMillis(),
@@ -242,8 +242,7 @@ public final class DockerIntegration implements Closeable {
         try {
             endpoints.acquireShare(pool);
         } catch (IOException e) {
-            var unused =
-                    thread.schedule(() -> subnets.retry(pool), SHARE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(() -> subnets.retry(pool), SHARE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
             throw e;
         }
     }
@@ -309,7 +308,7 @@ public final class DockerIntegration implements Closeable {
 
     private void scheduleStartRetry() {
         if (!isStartRetryScheduled.getAndSet(true) && !thread.isShutdown()) {
-            var unused = thread.schedule(
+            var _ = thread.schedule(
                     () -> {
                         isStartRetryScheduled.set(false);
                         calls.execute(() -> runBestEffort(this::retryFailedStarts));

@@ -21,14 +21,14 @@ import java.util.function.Predicate;
 record LivenessReporter(AttachmentService attachments, Predicate<String> isKnownStopped, Executor thread) {
     void report(String id, boolean running) {
         attachments.addresses().ifPresent(addresses -> {
-            var unused = addresses.ask(n -> new AllocatorEvent.ContainerObserved(n, id, running));
+            var _ = addresses.ask(n -> new AllocatorEvent.ContainerObserved(n, id, running));
         });
     }
 
     /** Reports all tracked containers that are stopped. After a failure, the next sweep catches up. */
     void sweep() {
         attachments.addresses().ifPresent(addresses -> {
-            var unused = addresses
+            var _ = addresses
                     .ask(AllocatorEvent.ListContainers::new)
                     .thenAcceptAsync(
                             reply -> {
@@ -43,7 +43,7 @@ record LivenessReporter(AttachmentService attachments, Predicate<String> isKnown
 
     /** Docker does not know the containers of other runtimes, whose ids look the same. Their interfaces show that they run. */
     private void reportByInterface(Map<String, List<Cidr>> tracked) {
-        var unused = attachments
+        var _ = attachments
                 .ports()
                 .list()
                 .thenAcceptAsync(

@@ -239,20 +239,19 @@ public final class PeerListReconciler implements Runnable {
         while (true) {
             StoredPeerList stored = api.getOrCreatePeerList();
             ReclaimRun.Step step = run.next(stored.peerList());
-            if (step instanceof ReclaimRun.Step.Lock lock) {
-                if (!tryWrite(stored.with(lock.peerList()))) {
-                    run.refused(lock);
+            switch (step) {
+                case ReclaimRun.Step.Lock lock -> {
+                    if (!tryWrite(stored.with(lock.peerList()))) {
+                        run.refused(lock);
+                    }
                 }
-            } else if (step instanceof ReclaimRun.Step.TakeOver takeOver) {
-                takeOver(run, takeOver);
-            } else if (step instanceof ReclaimRun.Step.Remove remove) {
-                writeOrPause(stored.with(remove.peerList()));
-            } else if (step instanceof ReclaimRun.Step.Unlock unlock) {
-                writeOrPause(stored.with(unlock.peerList()));
-            } else if (step instanceof ReclaimRun.Step.NextRound) {
-                timing.sleep(jittered());
-            } else {
-                return;
+                case ReclaimRun.Step.TakeOver takeOver -> takeOver(run, takeOver);
+                case ReclaimRun.Step.Remove remove -> writeOrPause(stored.with(remove.peerList()));
+                case ReclaimRun.Step.Unlock unlock -> writeOrPause(stored.with(unlock.peerList()));
+                case ReclaimRun.Step.NextRound _ -> timing.sleep(jittered());
+                default -> {
+                    return;
+                }
             }
         }
     }

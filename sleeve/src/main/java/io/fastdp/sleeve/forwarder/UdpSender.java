@@ -7,6 +7,7 @@ import io.fastdp.netlink.packet.UdpSocket;
 import io.fastdp.netlink.packet.UdpSocket.Fragmentation;
 import io.fastdp.sleeve.path.UdpAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -87,6 +88,6 @@ final class UdpSender implements PacketSender {
         }
         List<SleeveLink> taken = new ArrayList<>(refused);
         refused.clear();
-        return taken;
+        return Collections.unmodifiableList(taken);
     }
 }

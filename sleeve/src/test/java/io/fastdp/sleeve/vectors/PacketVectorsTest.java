@@ -132,7 +132,7 @@ class PacketVectorsTest {
     private void seal(SleeveVector packet, int end) {
         boolean dontFragment = packet.is("df") || packet.is("df_channel");
         PacketSealer sealer = sealers.computeIfAbsent(
-                connection(packet), unused -> PacketSealer.of(packet.key(), packet.is("sender_is_dialler")));
+                connection(packet), _ -> PacketSealer.of(packet.key(), packet.is("sender_is_dialler")));
         byte[] plain = octets(START, end);
         for (long wanted = packet.inputs().get("sequence").asLong(), next = -1; next < wanted; ) {
             buffer.put(START, plain);
@@ -146,7 +146,7 @@ class PacketVectorsTest {
             return PacketOpener.Outcome.OPENED;
         }
         return openers.computeIfAbsent(
-                        connection(packet), unused -> PacketOpener.of(packet.key(), !packet.is("sender_is_dialler")))
+                        connection(packet), _ -> PacketOpener.of(packet.key(), !packet.is("sender_is_dialler")))
                 .open(buffer, START, end);
     }
 

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -78,7 +77,8 @@ class LauncherTest {
     /** A host's settings may still name the Java that an earlier package has used. */
     @Test
     void theInstallationsOwnJavaTakesPrecedence(@TempDir Path home) throws Exception {
-        Path script = Files.copy(SCRIPT, Files.createDirectory(home.resolve("bin")).resolve("fastdp"));
+        Path script =
+                Files.copy(SCRIPT, Files.createDirectory(home.resolve("bin")).resolve("fastdp"));
         Files.createDirectory(home.resolve("java"));
         Files.move(directory.resolve("bin"), home.resolve("java/bin"));
         Files.move(directory.resolve("release"), home.resolve("java/release"));

@@ -1,5 +1,6 @@
 package io.fastdp.tests.lab;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
@@ -68,7 +69,7 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
     static {
         // The JDK starts its timeout thread on first use. If that happened inside a node, the thread would keep the
         // node's namespace alive.
-        var unused = new CompletableFuture<>().completeOnTimeout("", 0, TimeUnit.SECONDS);
+        var _ = new CompletableFuture<>().completeOnTimeout("", 0, TimeUnit.SECONDS);
     }
 
     private Lab(Path directory, int mtu, Underlay underlay) {
@@ -313,6 +314,7 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
     }
 
     /** Runs {@code ip} with a formatted command line, which is split at spaces. */
+    @FormatMethod
     public static CommandResult ip(String format, Object... arguments) {
         String line = "ip " + String.format(Locale.ROOT, format, arguments);
         return RunningCommand.run(COMMAND_LIMIT, line.split(" ")).orFail();

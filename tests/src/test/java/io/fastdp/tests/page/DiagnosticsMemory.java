@@ -80,7 +80,7 @@ public final class DiagnosticsMemory {
         try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host());
                 HttpApi api = HttpApi.open(listeners, cluster, WebPageFindings.NodeCheck.NONE)) {
             route.links().list();
-            Octets unused = Octets.now(); // loads what measures
+            var _ = Octets.now(); // loads what measures
             Octets before = Octets.now();
 
             EventFile file = EventFile.of(Path.of(arguments[0]) + "/");

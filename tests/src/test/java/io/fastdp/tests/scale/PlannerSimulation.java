@@ -182,7 +182,7 @@ public final class PlannerSimulation {
             changedFlows = next.changedSince(plan).size();
             plan = next;
         }
-        var unused = ForwardingStateMachine.nextWake(state, now);
+        var _ = ForwardingStateMachine.nextWake(state, now);
     }
 
     private void decide(AgentEvent event) {

@@ -80,7 +80,7 @@ final class DatapathMonitor {
         boolean present = true;
         while (present && !Thread.currentThread().isInterrupted()) {
             for (OdpEvent event : events.receive(TICK)) {
-                print(event.handle(new EventFormatter()));
+                print(describe(event));
             }
             if (upcalls.isPresent()) {
                 upcalls.get().receive(NO_WAIT).forEach(this::upcall);
@@ -166,37 +166,21 @@ final class DatapathMonitor {
         console.out().flush();
     }
 
-    /** Formats datapath and vport events. */
-    private static final class EventFormatter implements OdpEvent.Handler<String> {
-        @Override
-        public String onDatapathChanged(OdpEvent.DatapathChanged event) {
-            return "datapath = " + event.datapath().name() + by(event.requester());
-        }
+    private static String describe(OdpEvent event) {
+        return switch (event) {
+            case OdpEvent.DatapathChanged it -> "datapath = " + it.datapath().name() + by(it.requester());
+            case OdpEvent.DatapathDeleted it -> "datapath - " + it.datapath().name() + by(it.requester());
+            case OdpEvent.VportChanged it -> "vport = " + describe(it.vport()) + by(it.requester());
+            case OdpEvent.VportDeleted it -> "vport - " + describe(it.vport()) + by(it.requester());
+            case OdpEvent.EventsLost _ -> "some events were lost";
+        };
+    }
 
-        @Override
-        public String onDatapathDeleted(OdpEvent.DatapathDeleted event) {
-            return "datapath - " + event.datapath().name() + by(event.requester());
-        }
+    private static String describe(Vport vport) {
+        return vport.number().value() + ": " + DatapathSubcommands.describe(vport);
+    }
 
-        @Override
-        public String onVportChanged(OdpEvent.VportChanged event) {
-            return "vport = " + event.vport().number().value() + ": " + DatapathSubcommands.describe(event.vport())
-                    + by(event.requester());
-        }
-
-        @Override
-        public String onVportDeleted(OdpEvent.VportDeleted event) {
-            return "vport - " + event.vport().number().value() + ": " + DatapathSubcommands.describe(event.vport())
-                    + by(event.requester());
-        }
-
-        @Override
-        public String onEventsLost() {
-            return "some events were lost";
-        }
-
-        private static String by(int requester) {
-            return requester == 0 ? " (by the kernel)" : " (by port id " + Integer.toUnsignedString(requester) + ")";
-        }
+    private static String by(int requester) {
+        return requester == 0 ? " (by the kernel)" : " (by port id " + Integer.toUnsignedString(requester) + ")";
     }
 }

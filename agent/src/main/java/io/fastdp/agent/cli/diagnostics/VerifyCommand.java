@@ -260,7 +260,7 @@ public final class VerifyCommand {
         if (directPaths.isEmpty()) {
             return "Direct routing: no pair of nodes uses it ('fastdp status connections' says why)";
         }
-        var unused = successful(request(VerifyRpc.TUNNEL, "", withDirectRouting(started)));
+        var _ = successful(request(VerifyRpc.TUNNEL, "", withDirectRouting(started)));
         List<String> found = new ArrayList<>(new ReachabilityMatrix(testPairs(started, Endpoint::ipv4)).faults());
         if (directPaths.stream().anyMatch(path -> path.ipVersion() == 6)) {
             List<String> ofIpv4 = List.copyOf(found);
@@ -346,7 +346,7 @@ public final class VerifyCommand {
                             reply.node(), to.name(), reply.answer().mbits()))
                     .forEach(throughputs::add);
         }
-        throughputs.sort(Comparator.comparing(Throughput::megabits));
+        throughputs.sort(Comparator.comparingLong(Throughput::megabits));
         return throughputs;
     }
 
@@ -424,7 +424,7 @@ public final class VerifyCommand {
 
     private void removeEndpoints() {
         try {
-            var unused = nodes.request(VerifyRpc.END, new VerifyRpc.End(run), RpcClient.ALL, CLEANUP_TIMEOUT);
+            var _ = nodes.request(VerifyRpc.END, new VerifyRpc.End(run), RpcClient.ALL, CLEANUP_TIMEOUT);
         } catch (IOException e) {
             if (hasBegun) {
                 console.err().println("the test endpoints are removed automatically within a minute");

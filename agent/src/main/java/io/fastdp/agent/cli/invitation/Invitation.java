@@ -108,7 +108,7 @@ public record Invitation(List<String> addresses, List<Secret> passwords, Network
         Preconditions.checkArgument(Arrays.equals(withChecksum(json), all), "its checksum is wrong");
         try {
             return JsonField.parse(json).as(Content.class);
-        } catch (IOException | JsonFieldException unused) {
+        } catch (IOException | JsonFieldException _) {
             // The parser's message could quote a password.
             throw new IllegalArgumentException("its content cannot be read");
         }

@@ -29,7 +29,7 @@ import java.util.concurrent.FutureTask;
  * @param failures each peer at which no agent answers, with the reason
  */
 public record NetworkLookup(List<Member> members, List<Refusal> refusals, List<String> failures) {
-    private sealed interface Reply {}
+    sealed interface Reply {}
 
     /** A peer that has completed the handshake. */
     public record Member(String address, Features features) implements Reply {

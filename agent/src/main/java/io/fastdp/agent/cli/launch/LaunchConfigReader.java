@@ -320,7 +320,7 @@ public final class LaunchConfigReader {
     }
 
     private void checkRanges() throws FlagException {
-        var unused = values.subnet(LaunchFlag.FORMER_RANGE);
+        var _ = values.subnet(LaunchFlag.FORMER_RANGE);
         Optional<Cidr> range = values.subnet(LaunchFlag.IPALLOC_RANGE);
         Optional<Cidr> subnet = values.subnet(LaunchFlag.IPALLOC_DEFAULT_SUBNET);
         Optional<String> init = values.nonBlank(LaunchFlag.IPALLOC_INIT);

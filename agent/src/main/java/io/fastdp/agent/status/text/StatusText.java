@@ -223,8 +223,9 @@ public final class StatusText {
     }
 
     private static String heldCount(List<HeldPeer> held) {
-        HeldPeer first =
-                held.stream().min(Comparator.comparing(HeldPeer::secondsLeft)).orElseThrow();
+        HeldPeer first = held.stream()
+                .min(Comparator.comparingLong(HeldPeer::secondsLeft))
+                .orElseThrow();
         return held.size() + " (not connected, frames are still sent for " + first.leftText()
                 + (held.size() == 1 ? ")" : ", then the first is dropped)");
     }

@@ -9,6 +9,7 @@ import io.fastdp.diagnostics.doctor.reading.NodeReadings;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Devices;
 import io.fastdp.netlink.route.Link;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,7 @@ public final class DeviceCheck implements Check {
                     readings,
                     devices.lostNeighbours().get(0)));
         }
-        return findings;
+        return Collections.unmodifiableList(findings);
     }
 
     private static Optional<Finding> lackOfPorts(Link bridge, Devices devices) {

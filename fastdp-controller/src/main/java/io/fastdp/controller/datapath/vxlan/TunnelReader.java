@@ -133,6 +133,7 @@ final class TunnelReader implements AutoCloseable {
         sockets.close();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each request is a new map.
     private void receiveUntilChanged(Map<LinkIndex, Set<Frames>> links) throws NetlinkException {
         sockets.capture(links);
         List<FrameSocket> open = sockets.all();

@@ -14,6 +14,7 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleevePlan;
 import io.fastdp.sleeve.forwarder.SleevePlan.Hop;
 import io.fastdp.sleeve.forwarder.SleevePlan.Reach;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -119,7 +120,7 @@ public final class SleevePlanner {
                         .ifPresent(it -> behind.put(peer, new Hop(peer, it.connection())));
             }
         });
-        return behind;
+        return Collections.unmodifiableMap(behind);
     }
 
     private static ImmutableMap<MacAddress, Hop> endpoints(ForwardingState state, Map<PeerName, Hop> behind) {

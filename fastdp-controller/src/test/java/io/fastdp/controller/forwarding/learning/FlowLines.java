@@ -155,31 +155,36 @@ public final class FlowLines {
         String tunnel = "";
         String tags = "";
         for (Action action : actions) {
-            if (action instanceof Action.SetTunnel set) {
-                requireOurForm(set.tunnel());
-                tunnel = "T(" + id(set.tunnel()) + " to " + peer(set.tunnel().dst()) + ")";
-            } else if (action instanceof Action.Output output) {
-                boolean vxlan = !output.port().equals(ForwardingFixture.BRIDGE);
-                boolean sleeve = output.port().equals(ForwardingFixture.SLEEVE);
-                text.append(
-                                sleeve
-                                        ? "sl" + tags
-                                        : vxlan
-                                                ? tunnel
-                                                        + (output.port().equals(ForwardingFixture.VXLAN)
-                                                                ? ""
-                                                                : "@" + output.port())
-                                                : "br")
-                        .append(' ');
-            } else if (action instanceof Action.PushVlan push && push.tpid() == TunnelTags.SERVICE) {
-                int shortId = push.tci() & 0xfff;
-                tags = tags.isEmpty() ? "(" + shortId + ")" : "(" + shortId + ">" + tags.substring(1);
-            } else if (action instanceof Action.Recirc recirc) {
-                text.append(recirc.id() == ContainerPorts.Direct.SWITCHED ? "switch " : "deliver ");
-            } else if (action instanceof Action.Userspace userspace) {
-                text.append(userspace.portId() == ForwardingFixture.PORT_ID ? "agent " : "? ");
-            } else {
-                text.append(action).append(' ');
+            switch (action) {
+                case Action.SetTunnel set -> {
+                    requireOurForm(set.tunnel());
+                    tunnel =
+                            "T(" + id(set.tunnel()) + " to " + peer(set.tunnel().dst()) + ")";
+                }
+                case Action.Output output -> {
+                    boolean vxlan = !output.port().equals(ForwardingFixture.BRIDGE);
+                    boolean sleeve = output.port().equals(ForwardingFixture.SLEEVE);
+                    text.append(
+                                    sleeve
+                                            ? "sl" + tags
+                                            : vxlan
+                                                    ? tunnel
+                                                            + (output.port().equals(ForwardingFixture.VXLAN)
+                                                                    ? ""
+                                                                    : "@" + output.port())
+                                                    : "br")
+                            .append(' ');
+                }
+                case Action.PushVlan push
+                when push.tpid() == TunnelTags.SERVICE -> {
+                    int shortId = push.tci() & 0xfff;
+                    tags = tags.isEmpty() ? "(" + shortId + ")" : "(" + shortId + ">" + tags.substring(1);
+                }
+                case Action.Recirc recirc ->
+                    text.append(recirc.id() == ContainerPorts.Direct.SWITCHED ? "switch " : "deliver ");
+                case Action.Userspace userspace ->
+                    text.append(userspace.portId() == ForwardingFixture.PORT_ID ? "agent " : "? ");
+                default -> text.append(action).append(' ');
             }
         }
         return actions.isEmpty() ? "drop" : text.toString().strip();

@@ -97,7 +97,7 @@ class FailureCauseTest {
     }
 
     private void describes(int peer, ConnectionSummary connection) {
-        connections.computeIfAbsent(peer, unused -> new ArrayList<>()).add(connection.described());
+        connections.computeIfAbsent(peer, _ -> new ArrayList<>()).add(connection.described());
     }
 
     private Optional<FailureCause> cause(String address) {

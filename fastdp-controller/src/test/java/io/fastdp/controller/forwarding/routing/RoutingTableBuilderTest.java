@@ -56,7 +56,7 @@ class RoutingTableBuilderTest {
             for (int from = 1; from <= peers; from++) {
                 Walk walk = network.send(from, ForwardingFixture.mac(from, 1), MacAddress.BROADCAST);
                 List<Integer> expected = new ArrayList<>(upTo(peers));
-                expected.remove((Integer) from);
+                expected.remove(/* element */ (Integer) from);
                 assertThat(walk.delivered().stream().sorted().toList())
                         .as("seed %d: %s, from %d", seed, edges, from)
                         .isEqualTo(expected);

@@ -124,7 +124,7 @@ public record ApiResponse(
      */
     public static CompletionStage<ApiResponse> cancelling(
             CompletableFuture<?> source, CompletableFuture<ApiResponse> response) {
-        var unused = response.handle((done, failure) -> response.isCancelled() && source.cancel(false));
+        var _ = response.handle((done, failure) -> response.isCancelled() && source.cancel(false));
         return response;
     }
 

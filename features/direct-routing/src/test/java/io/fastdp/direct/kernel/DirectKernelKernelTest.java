@@ -166,7 +166,7 @@ class DirectKernelKernelTest {
 
     /** Sends a frame, and returns those that have arrived at the other socket. */
     private static List<Frame> pass(FrameSocket from, Frame frame, FrameSocket to) throws IOException {
-        var unused = received(to);
+        var _ = received(to);
         NativeMemory memory = NativeMemory.ofNetworkOrder(2 * SIZE);
         ByteBuffer out = memory.bytes().duplicate();
         frame.to.writeTo(out);

@@ -12,6 +12,7 @@ import io.fastdp.policy.AttemptedConnection;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -163,7 +164,7 @@ public final class Attribution {
             }
         }
         pending = waiting;
-        return named;
+        return Collections.unmodifiableList(named);
     }
 
     private static FlowEnd unknown(InetAddress address) {

@@ -6,6 +6,7 @@ import io.fastdp.policy.model.PolicyRule;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -52,7 +53,7 @@ public final class PortRanges {
                 start = end;
             }
         }
-        return ranges;
+        return Collections.unmodifiableList(ranges);
     }
 
     /** A port at either end that was used far more often than the others is a fixed one, such as that of the control connection. */

@@ -59,7 +59,7 @@ final class GroupPool {
     void release(PeerName peer, Subscription acquired) {
         waiting.remove(peer);
         for (Group group : acquired.groups().keySet()) {
-            groups.computeIfPresent(group, (unused, shared) -> --shared.references == 0 ? null : shared);
+            groups.computeIfPresent(group, (_, shared) -> --shared.references == 0 ? null : shared);
         }
     }
 

@@ -15,6 +15,7 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -136,18 +137,21 @@ public final class MembershipTable {
         }
         long now = time.toMillis();
         runSoon();
-        if (message instanceof Report report) {
-            report.records().forEach(each -> onRecord(port, sender, report.version(), each, now));
-            port.routerUntil = report.fromRouter() ? now + Timers.ROUTER : port.routerUntil;
-        } else if (message instanceof QuerierSeen query) {
-            port.querierUntil = now + Timers.ROUTER;
-            onQuery(query);
-        } else if (message instanceof Message.GuestArrived) {
-            // The guest was receiving a moment ago, so the node needs all groups until it has answered.
-            learning = true;
-            port.learn();
-        } else {
-            port.routerUntil = now + Timers.ROUTER;
+        switch (message) {
+            case Report report -> {
+                report.records().forEach(each -> onRecord(port, sender, report.version(), each, now));
+                port.routerUntil = report.fromRouter() ? now + Timers.ROUTER : port.routerUntil;
+            }
+            case QuerierSeen query -> {
+                port.querierUntil = now + Timers.ROUTER;
+                onQuery(query);
+            }
+            case Message.GuestArrived _ -> {
+                // The guest was receiving a moment ago, so the node needs all groups until it has answered.
+                learning = true;
+                port.learn();
+            }
+            default -> port.routerUntil = now + Timers.ROUTER;
         }
     }
 
@@ -312,7 +316,7 @@ public final class MembershipTable {
         recounting &= learning;
         earliestRun = now + RESOLUTION;
         nextRun = Math.max(earliestRun, Math.min(next, Math.min(recountAt, nextAudit)));
-        return queries;
+        return Collections.unmodifiableList(queries);
     }
 
     /** Has the host's groups read from the kernel, and those of the containers whose turn it is. */

@@ -58,22 +58,21 @@ final class BridgeView {
                 !batch.isEmpty();
                 batch = events.receive(Duration.ZERO)) {
             for (RouteEvent event : batch) {
-                if (event instanceof RouteEvent.LinkChanged changed) {
-                    onLink(changed.link());
-                } else if (event instanceof RouteEvent.PortChanged changed) {
-                    onLink(changed.link());
-                } else if (event instanceof RouteEvent.LinkRemoved removed) {
-                    forget(removed.link().index());
-                } else if (event instanceof RouteEvent.PortLeft left) {
-                    forget(left.port());
-                } else if (event instanceof RouteEvent.EventsLost) {
-                    load();
-                    containers.forEach(table::onNewHost);
-                } else {
-                    if (event instanceof RouteEvent.FdbChanged changed && changed.present()) {
-                        table.onNewHost(changed.entry().port());
+                switch (event) {
+                    case RouteEvent.LinkChanged changed -> onLink(changed.link());
+                    case RouteEvent.PortChanged changed -> onLink(changed.link());
+                    case RouteEvent.LinkRemoved removed -> forget(removed.link().index());
+                    case RouteEvent.PortLeft left -> forget(left.port());
+                    case RouteEvent.EventsLost _ -> {
+                        load();
+                        containers.forEach(table::onNewHost);
                     }
-                    continue;
+                    default -> {
+                        if (event instanceof RouteEvent.FdbChanged changed && changed.present()) {
+                            table.onNewHost(changed.entry().port());
+                        }
+                        continue;
+                    }
                 }
                 // After each event, so that the table asks a port again that has stopped and returned meanwhile.
                 publish();

@@ -9,6 +9,7 @@ import io.fastdp.multicast.status.GroupListing.FloodedNode;
 import io.fastdp.multicast.status.GroupListing.SubscribedNode;
 import io.fastdp.multicast.status.GroupListing.Subscriber;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,7 +140,7 @@ public final class GroupListingText {
             lines.add("... and " + String.join(" and ", omitted) + "; 'fastdp status multicast " + entry.group()
                     + " --all' lists them.");
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     /** The other groups of the MAC address, whose nodes are sent this group as well. */
@@ -154,12 +155,13 @@ public final class GroupListingText {
         for (Entry alias : shown) {
             List<String> nodes = new ArrayList<>(alias.localCount() > 0 ? List.of(THIS_NODE) : List.of());
             nodes.addAll(labels(alias.nodes()));
-            lines.add("  " + alias.group() + ": " + joined(all ? nodes : fitting(nodes), nodes.size()));
+            lines.add("  " + alias.group() + ": "
+                    + joined(all ? Collections.unmodifiableList(nodes) : fitting(nodes), nodes.size()));
         }
         if (shown.size() < aliases.size()) {
             lines.add("  ... and " + Plural.of(aliases.size() - shown.size(), "more group") + "; --all lists them.");
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     private List<String> flooded() {
@@ -180,7 +182,7 @@ public final class GroupListingText {
             lines.add("  " + joined(named, nodes.size()) + ": " + FloodReasonText.ofCode(reason.getKey()));
         }
         lines.addAll(0, List.of("", "Nodes that are sent all groups" + (shortened ? " (--all names them all):" : ":")));
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     private <T> List<T> first(List<T> rows, int room) {

@@ -103,7 +103,7 @@ public final class GroupTracer {
         CompletableFuture<List<RpcReply<NodeMembers>>> replies = requestMembers(
                 new MembersRequest(group, Long.toHexString(probe.mark()), port, network, Optional.of(sender.mac())));
         CountDownLatch done = new CountDownLatch(1);
-        var unused = replies.whenComplete((result, failure) -> done.countDown());
+        var _ = replies.whenComplete((result, failure) -> done.countDown());
         Optional<Errno> error = Optional.empty();
         do {
             if (sender.canSend()) {

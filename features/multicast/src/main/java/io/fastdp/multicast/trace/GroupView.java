@@ -47,7 +47,7 @@ public record GroupView(
     public record Announcement(int subscribers, Optional<String> alias, Optional<FloodReason> flood)
             implements JsonRecord {
         /** The reason is text here, because a newer agent may know more reasons. */
-        private record Members(int subscribers, Optional<String> alias, Optional<String> flood) implements JsonRecord {}
+        record Members(int subscribers, Optional<String> alias, Optional<String> flood) implements JsonRecord {}
 
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         private static Announcement of(JsonField field) {

@@ -88,7 +88,7 @@ final class NpcHandover {
                         ? host.removeLeftovers().thenApply(any -> true)
                         : CompletableFuture.completedFuture(false));
             }
-            var unused = answer.whenCompleteAsync((done, failure) -> settle(wanted, done, failure), thread);
+            var _ = answer.whenCompleteAsync((done, failure) -> settle(wanted, done, failure), thread);
         }
         return false;
     }

@@ -241,21 +241,22 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     /** The periodic check: polls the parts that send no notifications, and retries what is due. */
     void check() throws IOException {
         errors.sendNextEvent();
-        if (phase == Phase.ENFORCING) {
-            preconditions.check();
-            preconditions.report(state.inUse(), policies);
-            writer.retry();
-            others.refresh();
-            if (forbidden.isDue()) {
-                forbidden.end(evaluator(), containers::isKnown);
+        switch (phase) {
+            case Phase.ENFORCING -> {
+                preconditions.check();
+                preconditions.report(state.inUse(), policies);
+                writer.retry();
+                others.refresh();
+                if (forbidden.isDue()) {
+                    forbidden.end(evaluator(), containers::isKnown);
+                }
+                network.refreshIfDue();
+                names.check();
+                handover.setHooks(NpcHandover.HookState.NPC_REMOVED);
             }
-            network.refreshIfDue();
-            names.check();
-            handover.setHooks(NpcHandover.HookState.NPC_REMOVED);
-        } else if (phase == Phase.OTHER) {
-            handover.setHooks(NpcHandover.HookState.TO_NPC);
-        } else if (phase == Phase.IDLE) {
-            handover.setHooks(NpcHandover.HookState.BYPASS_NPC);
+            case Phase.OTHER -> handover.setHooks(NpcHandover.HookState.TO_NPC);
+            case Phase.IDLE -> handover.setHooks(NpcHandover.HookState.BYPASS_NPC);
+            default -> {}
         }
     }
 

@@ -136,35 +136,33 @@ public final class RuleEncoder {
     }
 
     private static void add(Match match, NftRule.Builder builder) {
-        if (match instanceof Match.In in) {
-            builder.isIn(in.set(), fields(in.key()));
-        } else if (match instanceof Match.NotIn notIn) {
-            builder.isNotIn(notIn.set(), notIn.field().field());
-        } else if (match instanceof Match.Address address) {
-            builder.is(address.field().field(), FieldValue.address(address.address()));
-        } else if (match instanceof Match.IncomingPrefix link) {
-            builder.incomingWithPrefix(link.prefix());
-        } else if (match instanceof Match.Masked masked) {
-            Field field = masked.field();
-            builder.masked(field.field(), field.value(masked.mask()), field.value(masked.value()));
-        } else if (match instanceof Match.Between between) {
-            Field field = between.field();
-            FieldValue first = field.value(between.first());
-            if (between.first() == between.last()) {
-                builder.is(field.field(), first);
-            } else {
-                builder.isBetween(field.field(), first, field.value(between.last()));
+        switch (match) {
+            case Match.In in -> builder.isIn(in.set(), fields(in.key()));
+            case Match.NotIn notIn -> builder.isNotIn(notIn.set(), notIn.field().field());
+            case Match.Address address -> builder.is(address.field().field(), FieldValue.address(address.address()));
+            case Match.IncomingPrefix link -> builder.incomingWithPrefix(link.prefix());
+            case Match.Masked masked -> {
+                Field field = masked.field();
+                builder.masked(field.field(), field.value(masked.mask()), field.value(masked.value()));
             }
-        } else if (match instanceof Match.IsNot other) {
-            builder.isNot(other.field().field(), other.field().value(other.number()));
-        } else if (match instanceof Match.Outside outside && outside.field() == Field.IPV4_SOURCE) {
-            builder.sourceNotIn(outside.network());
-        } else if (match instanceof Match.Outside outside && outside.field() == Field.IPV4_DESTINATION) {
-            builder.destinationNotIn(outside.network());
-        } else if (match instanceof Match.Bits bits) {
-            builder.anyBit(bits.field().field(), bits.field().value(bits.mask()), bits.any());
-        } else {
-            throw new IllegalArgumentException("unknown case: " + match);
+            case Match.Between between -> {
+                Field field = between.field();
+                FieldValue first = field.value(between.first());
+                if (between.first() == between.last()) {
+                    builder.is(field.field(), first);
+                } else {
+                    builder.isBetween(field.field(), first, field.value(between.last()));
+                }
+            }
+            case Match.IsNot other ->
+                builder.isNot(other.field().field(), other.field().value(other.number()));
+            case Match.Outside outside
+            when outside.field() == Field.IPV4_SOURCE -> builder.sourceNotIn(outside.network());
+            case Match.Outside outside
+            when outside.field() == Field.IPV4_DESTINATION -> builder.destinationNotIn(outside.network());
+            case Match.Bits bits ->
+                builder.anyBit(bits.field().field(), bits.field().value(bits.mask()), bits.any());
+            default -> throw new IllegalArgumentException("unknown case: " + match);
         }
     }
 

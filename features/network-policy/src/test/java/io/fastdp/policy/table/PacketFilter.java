@@ -120,7 +120,7 @@ public final class PacketFilter {
                         .forEach(chain -> bases.add(new Base(table, chain)));
             }
         }
-        bases.sort(Comparator.comparing(
+        bases.sort(Comparator.comparingInt(
                 base -> base.chain().chain().base().orElseThrow().priority()));
         for (Base base : bases) {
             List<String> log = new ArrayList<>();

@@ -75,7 +75,7 @@ public record PolicyModel(SimulatedCluster cluster) {
             return cluster.policyObjects().stream()
                     .map(each -> JsonField.root(each).get("spec"))
                     .filter(spec -> spec.get("tier").value().equals(tier) && selectsPod(spec.get("subject"), subject))
-                    .sorted(Comparator.comparing(spec -> spec.get("priority").intValue()))
+                    .sorted(Comparator.comparingInt(spec -> spec.get("priority").intValue()))
                     .flatMap(spec -> spec.get(direction).listOrEmpty().stream())
                     .filter(rule ->
                             any(rule.get(peers), this::isClusterPeer) && any(rule.get("protocols"), this::isProtocol))

@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import java.nio.LongBuffer;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -121,7 +122,7 @@ public final class RankedAddresses {
             }
             old += order < 0 ? 0 : STRIDE;
         }
-        return changes;
+        return Collections.unmodifiableMap(changes);
     }
 
     private Address addressAt(int at) {

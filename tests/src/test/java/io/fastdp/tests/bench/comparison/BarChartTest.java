@@ -1,5 +1,6 @@
 package io.fastdp.tests.bench.comparison;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -66,7 +67,7 @@ class BarChartTest {
 
         BarChart.main(new String[] {results.toString()});
 
-        assertThat(results.resolve("performance.svg")).usingCharset("UTF-8").hasContent(CHART.svg());
+        assertThat(results.resolve("performance.svg")).usingCharset(UTF_8).hasContent(CHART.svg());
     }
 
     @Test

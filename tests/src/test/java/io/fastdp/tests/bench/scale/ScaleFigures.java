@@ -150,7 +150,7 @@ final class ScaleFigures {
                 Subject.NODES,
                 what + "a new topology",
                 median(round -> {
-                    var unused = round % 2 == 0 ? agent.seeRestartOf(250) : agent.seeFullMesh();
+                    var _ = round % 2 == 0 ? agent.seeRestartOf(250) : agent.seeFullMesh();
                 }),
                 "s",
                 Goal.atMost(0.2));

@@ -60,7 +60,7 @@ class ApplicationIncidentsIT extends IncidentFixture {
     private Closer open;
 
     /** A fault, its repair, and a pattern of its diagnosis. */
-    private enum Incident {
+    enum Incident {
         WRONG_TARGET_PORT(
                 "node01 iptables -t nat -I KUBE-SERVICES -d %1$s -p tcp -j DNAT --to $SERVER:8081",
                 "node01 iptables -t nat -D KUBE-SERVICES -d %1$s -p tcp -j DNAT --to $SERVER:8081",

@@ -38,7 +38,7 @@ class MulticastDiagnosticsIT {
             viewer.addIpv6();
 
             for (String group : List.of(GROUP, IPV6_GROUP)) {
-                try (GroupMember unused = GroupMember.join(viewer, group)) {
+                try (var _ = GroupMember.join(viewer, group)) {
                     awaitOutput(node, 0, "relayed to node03: 1 subscriber", "trace", "camera", group);
                 }
                 assertThat(awaitOutput(node, 1, "node02 spared", "trace", "camera", group))
@@ -68,14 +68,14 @@ class MulticastDiagnosticsIT {
             camera.awaitPing(viewer, cluster::logs);
 
             for (String group : List.of(GROUP, IPV6_GROUP)) {
-                try (GroupMember unused = GroupMember.join(viewer, "other", group)) {
+                try (var _ = GroupMember.join(viewer, "other", group)) {
                     String output = run(node, 1, "trace", "camera", group);
 
                     assertThat(output).contains("routing table chooses other", "it has joined on other");
                     camera.run("sh", "-ec", output.replaceFirst(".*To do: run '([^']+)'.*", "$1"))
                             .orFail();
                 }
-                try (GroupMember unused = GroupMember.join(viewer, group)) {
+                try (var _ = GroupMember.join(viewer, group)) {
                     assertThat(run(node, 0, "trace", "camera", group, "udp", "77"))
                             .contains("snooping passes is off", "viewer reached on node02; no program there listens");
                 }
@@ -98,7 +98,7 @@ class MulticastDiagnosticsIT {
                         chain pass { type filter hook forward priority -300; ether daddr 01:00:5e:01:01:01 drop; }
                     }
                     """).orFail();
-            try (GroupMember unused = GroupMember.join(viewer, GROUP)) {
+            try (var _ = GroupMember.join(viewer, GROUP)) {
                 awaitOutput(node, 1, "viewer missed on node03; the probe reaches that node", "trace", "camera", GROUP);
             }
             assertThat(run(node, 1, "verify", "--group", GROUP))
@@ -121,7 +121,7 @@ class MulticastDiagnosticsIT {
             TestPod viewer = there.run("viewer-0");
             camera.awaitPing(viewer, here::status);
 
-            try (GroupMember unused = GroupMember.join(viewer, GROUP)) {
+            try (var _ = GroupMember.join(viewer, GROUP)) {
                 assertThat(run(here.node(), 1, "trace", camera.address(), GROUP))
                         .contains(
                                 "agent stops drops all multicast from pods",
@@ -155,11 +155,11 @@ class MulticastDiagnosticsIT {
                     """).orFail();
             camera.awaitPing(viewer, agents.get(0)::log);
 
-            try (ServerSocket unused = lab.inside(viewer.toString(), () -> new ServerSocket(80))) {
+            try (ServerSocket _ = lab.inside(viewer.toString(), () -> new ServerSocket(80))) {
                 assertThat(run(node, 0, "trace", "camera", viewer.address(), "tcp", "80"))
                         .doesNotContain("To do", "unclear");
             }
-            try (GroupMember unused = GroupMember.join(viewer, GROUP)) {
+            try (var _ = GroupMember.join(viewer, GROUP)) {
                 assertThat(run(node, 0, "trace", "camera", GROUP)).contains("viewer reached");
             }
             assertThat(node.fastdp("trace", "camera", "10.96.0.1", "tcp", "443").errors())

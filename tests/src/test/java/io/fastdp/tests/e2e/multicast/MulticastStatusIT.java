@@ -143,7 +143,7 @@ class MulticastStatusIT {
 
         Stream(TestPod pod, String group) {
             sender = GroupSender.open(pod, group);
-            var unused = timer.scheduleAtFixedRate(() -> sender.send(10), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timer.scheduleAtFixedRate(() -> sender.send(10), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         @Override

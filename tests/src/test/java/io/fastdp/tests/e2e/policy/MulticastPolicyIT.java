@@ -153,7 +153,7 @@ class MulticastPolicyIT {
         assertThat(fastdp("policy", "explain", GROUP, "db-1", "5000/udp"))
                 .startsWith("blocked")
                 .contains("isolated by shop/db, " + remedy);
-        try (GroupMember unused = GroupMember.join(farDb, GROUP)) {
+        try (var _ = GroupMember.join(farDb, GROUP)) {
             assertThat(fastdp("trace", job.address(), GROUP)).contains("is lost: network policy blocks");
             assertThat(fastdp("trace", free.address(), GROUP)).contains("a network policy blocks it");
         }

@@ -73,7 +73,7 @@ class WeaveEncryptedPeerIT {
 
             assertEncryptedFastdp(peer);
             // Frames are under way while the peer stops and starts again.
-            var unused = ours.start("steady", "ping", "-q", "-i", "0.01", theirs.address());
+            var _ = ours.start("steady", "ping", "-q", "-i", "0.01", theirs.address());
         }
     }
 

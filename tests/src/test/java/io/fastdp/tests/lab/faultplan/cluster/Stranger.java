@@ -27,7 +27,7 @@ public final class Stranger implements AutoCloseable {
     Stranger(FaultCluster cluster) {
         node = cluster.lab().node(NUMBER);
         hosts = cluster.hosts();
-        var unused = thread.scheduleWithFixedDelay(this::tryAll, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::tryAll, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     public String address() {
