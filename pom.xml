@@ -56,7 +56,7 @@
     <asm.version>9.11.1</asm.version>
     <jffi.version>1.4.7</jffi.version>
     <netty.version>4.2.22.Final</netty.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <commons-io.version>2.22.0</commons-io.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -278,7 +278,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -714,6 +714,7 @@
           <argLine>
             ${test.javaagent} ${test.compiler} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
             -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+            --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
           </argLine>
           <!-- Java encodes file names and a child's environment by the locale, and a container has none. -->
           <environmentVariables>

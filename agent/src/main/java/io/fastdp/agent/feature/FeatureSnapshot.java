@@ -1,6 +1,5 @@
 package io.fastdp.agent.feature;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.log.Problem;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A feature that is on, with its part of the agent's status. Immutable. */
 public record FeatureSnapshot<S>(Feature<?, S> feature, S snapshot, AgentStatus status) {

@@ -2,7 +2,6 @@ package io.fastdp.agent.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.feature.http.ApiRequest;
@@ -27,6 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Handles the IPAM requests of the HTTP API ({@code /ip}, {@code /ring}, {@code /ipinfo}) with

@@ -1,6 +1,5 @@
 package io.fastdp.agent.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.log.Problem;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Stores the last hour of metrics for the plots on the agent's web status page, with one sample every 15 seconds, or

@@ -1,6 +1,5 @@
 package io.fastdp.agent.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.agent.status.AgentStatus;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the JSON data that the web status page displays. Times are Unix time in seconds. */
 record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings findings, NodeTable members) {

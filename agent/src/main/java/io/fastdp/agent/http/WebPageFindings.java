@@ -1,6 +1,5 @@
 package io.fastdp.agent.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.log.Problem;
@@ -23,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the checks of {@code fastdp doctor} for the web status page, and caches their findings. The checks are

@@ -1,6 +1,5 @@
 package io.fastdp.agent.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.feature.FeatureSnapshot;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.Json;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Builds the node table of the web status page: how each node is reached from this one, which nodes it is connected to,

@@ -1,8 +1,5 @@
 package io.fastdp.agent.cli;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.fastdp.agent.cli.SimulatedAgentPair.Answer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The parts of an HTTP response or command output that users and scripts rely on, for comparison with a release. As
@@ -95,8 +95,8 @@ record RecordedAnswer(String call, String outcome, Set<String> parts, String tex
         Set<String> keys = new LinkedHashSet<>();
         try (JsonParser parser = new JsonFactory().createParser(json)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token != JsonToken.FIELD_NAME && !token.isStructEnd()) {
-                    String path = parser.getParsingContext().pathAsPointer().toString();
+                if (token != JsonToken.PROPERTY_NAME && !token.isStructEnd()) {
+                    String path = parser.streamReadContext().pathAsPointer().toString();
                     keys.add("|" + path.replaceAll("/\\d+(?=/|$)", "/*") + " " + type(token));
                 }
             }

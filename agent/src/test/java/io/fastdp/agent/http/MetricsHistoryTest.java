@@ -2,7 +2,6 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.POJONode;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.POJONode;
 
 class MetricsHistoryTest {
     private static final Instant BEGIN = Instant.ofEpochSecond(1_000_000);

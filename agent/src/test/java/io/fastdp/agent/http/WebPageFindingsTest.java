@@ -2,7 +2,6 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.POJONode;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.POJONode;
 
 class WebPageFindingsTest {
     private static final Set<Problem.Key> HEALTHY = Set.of();

@@ -2,13 +2,13 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.report.PeerReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class WebPageNodeTableTest {
     private final List<ObjectNode> rows = rows(

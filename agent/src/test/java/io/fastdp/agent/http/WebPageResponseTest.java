@@ -2,8 +2,6 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -14,6 +12,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class WebPageResponseTest {
     private static final String BROWSER = "text/html,application/xhtml+xml,application/xml;q=0.9,image/webp,*/*;q=0.8";
@@ -57,8 +57,8 @@ class WebPageResponseTest {
 
         JsonNode nodes = new ObjectMapper().readTree(response.body()).path("nodes");
         assertThat(nodes)
-                .extracting(node -> node.path("nickname").asText() + " "
-                        + node.path("way").asText() + node.path("via").asText())
+                .extracting(node -> node.path("nickname").asString() + " "
+                        + node.path("way").asString() + node.path("via").asString())
                 .containsExactlyInAnyOrder("node01 self", "node02 fastdp", "node03 relayednode02");
     }
 
@@ -71,9 +71,9 @@ class WebPageResponseTest {
         agent.status = StatusBuilder.STARTING;
         String starting = answer(ApiFixtures.get("/status/page")).body();
 
-        assertThat(new ObjectMapper().readTree(waiting).at("/problems/0/what").asText())
+        assertThat(new ObjectMapper().readTree(waiting).at("/problems/0/what").asString())
                 .isEqualTo("no other node can be reached");
-        assertThat(new ObjectMapper().readTree(starting).at("/problems/0/what").asText())
+        assertThat(new ObjectMapper().readTree(starting).at("/problems/0/what").asString())
                 .isEqualTo("the agent is still starting");
     }
 

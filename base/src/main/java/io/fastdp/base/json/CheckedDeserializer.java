@@ -2,28 +2,7 @@ package io.fastdp.base.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.type.CollectionType;
-import com.fasterxml.jackson.databind.type.MapType;
-import com.fasterxml.jackson.databind.type.ReferenceType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.databind.util.NameTransformer;
 import com.google.common.primitives.Primitives;
-import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.net.InetAddress;
 import java.time.Instant;
@@ -35,12 +14,33 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.ext.jdk8.Jdk8OptionalDeserializer;
+import tools.jackson.databind.jsontype.TypeDeserializer;
+import tools.jackson.databind.module.SimpleDeserializers;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
+import tools.jackson.databind.type.ReferenceType;
+import tools.jackson.databind.type.TypeFactory;
+import tools.jackson.databind.util.NameTransformer;
 
 /**
  * Wraps each of Jackson's deserializers, so that no record is built with a {@code null} or a mutable collection. It
  * applies the rules of {@link JsonRecord} and {@link JsonField#asLenient} to missing and invalid values.
  */
-@SuppressWarnings("serial")
 final class CheckedDeserializer extends DelegatingDeserializer {
     private static final Map<Class<?>, Object> IF_MISSING = Map.of(
             Optional.class,
@@ -82,11 +82,11 @@ final class CheckedDeserializer extends DelegatingDeserializer {
     private final boolean isLenientMember;
 
     /** {@link #createContextual} supplies the type and the component. */
-    CheckedDeserializer(JsonDeserializer<?> wrapped) {
+    CheckedDeserializer(ValueDeserializer<?> wrapped) {
         this(wrapped, TypeFactory.unknownType(), null);
     }
 
-    private CheckedDeserializer(JsonDeserializer<?> wrapped, JavaType type, @Nullable BeanProperty property) {
+    private CheckedDeserializer(ValueDeserializer<?> wrapped, JavaType type, @Nullable BeanProperty property) {
         super(wrapped);
         this.type = type;
         this.property = property;
@@ -94,7 +94,7 @@ final class CheckedDeserializer extends DelegatingDeserializer {
     }
 
     /** Describes the type that a value should have had; empty if a constructor or factory rejected it. */
-    static Optional<String> expected(JsonMappingException e) {
+    static Optional<String> expected(JacksonException e) {
         if (!(e instanceof MismatchedInputException mismatch) || mismatch.getTargetType() == null) {
             return Optional.empty();
         }
@@ -106,20 +106,19 @@ final class CheckedDeserializer extends DelegatingDeserializer {
                 .orElseGet(() -> type.isEnum() ? "one of " + List.of(type.getEnumConstants()) : "text"));
     }
 
-    static String cause(JsonMappingException e) {
+    static String cause(JacksonException e) {
         Throwable cause = e.getCause() == null ? e : e.getCause();
         return "is invalid: "
-                + (cause instanceof JsonProcessingException json ? json.getOriginalMessage() : cause.getMessage());
+                + (cause instanceof JacksonException json ? json.getOriginalMessage() : cause.getMessage());
     }
 
     @Override
-    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> wrapped) {
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> wrapped) {
         return new CheckedDeserializer(wrapped, type, property);
     }
 
     @Override
-    public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property)
-            throws JsonMappingException {
+    public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
         JavaType declared = context.getContextualType();
         return new CheckedDeserializer(
                 context.handleSecondaryContextualization(_delegatee, property, declared), declared, property);
@@ -127,12 +126,12 @@ final class CheckedDeserializer extends DelegatingDeserializer {
 
     /** Records ignore unknown members, so an unwrapped one can read the whole enclosing object. */
     @Override
-    public JsonDeserializer<Object> unwrappingDeserializer(NameTransformer names) {
+    public ValueDeserializer<Object> unwrappingDeserializer(DeserializationContext context, NameTransformer names) {
         return new CheckedDeserializer(_delegatee, type, property);
     }
 
     @Override
-    public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+    public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
         if (type.isReferenceType() && has(JsonUnwrapped.class)) {
             JsonNode object = context.readTree(parser);
             boolean isPresent =
@@ -143,24 +142,24 @@ final class CheckedDeserializer extends DelegatingDeserializer {
         return read(parser, context);
     }
 
-    private @Nullable Object read(JsonNode value, DeserializationContext context) throws IOException {
-        JsonParser parser = value.traverse();
+    private @Nullable Object read(JsonNode value, DeserializationContext context) {
+        JsonParser parser = value.traverse(context);
         parser.nextToken();
         return read(parser, context);
     }
 
     @SuppressWarnings("ReferenceEquality") // A parser has one context for each open level.
-    private @Nullable Object read(JsonParser parser, DeserializationContext context) throws IOException {
+    private @Nullable Object read(JsonParser parser, DeserializationContext context) {
         JsonToken first = parser.currentToken();
-        JsonStreamContext outer =
-                first.isStructStart() ? parser.getParsingContext().getParent() : parser.getParsingContext();
+        TokenStreamContext outer =
+                first.isStructStart() ? parser.streamReadContext().getParent() : parser.streamReadContext();
         boolean startsLeniency = isLenientMember && context.getAttribute(JsonLenient.class) == null;
         if (startsLeniency) {
             context.setAttribute(JsonLenient.class, true);
         }
         try {
             return immutable(_delegatee.deserialize(parser, context));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             boolean isUnknown = e instanceof RecordIntrospector.UnknownCode code
                     && code.getPath().size() == 1
                     && outer.inArray();
@@ -169,7 +168,7 @@ final class CheckedDeserializer extends DelegatingDeserializer {
             if (!isUnknown && !(isLenient(context) && isReplaceable)) {
                 throw e;
             }
-            while (parser.getParsingContext() != outer && parser.nextToken() != null) {
+            while (parser.streamReadContext() != outer && parser.nextToken() != null) {
                 parser.skipChildren();
             }
             return isUnknown ? Json.NULL : isMember() ? getNullValue(context) : null;
@@ -181,21 +180,17 @@ final class CheckedDeserializer extends DelegatingDeserializer {
     }
 
     @Override
-    public @Nullable Object getAbsentValue(DeserializationContext context) throws JsonMappingException {
+    public @Nullable Object getAbsentValue(DeserializationContext context) {
         return getNullValue(context);
     }
 
     /** Returns {@code null} for an element that its container is to drop. */
     @Override
-    public @Nullable Object getNullValue(DeserializationContext context) throws JsonMappingException {
+    public @Nullable Object getNullValue(DeserializationContext context) {
         if (isLenient(context) && !isMember()) {
             return IF_MISSING.get(type.getRawClass());
         } else if (isLenient(context) && isRecord()) {
-            try {
-                return read(context.getNodeFactory().objectNode(), context);
-            } catch (IOException e) {
-                throw e instanceof JsonMappingException known ? known : JsonMappingException.fromUnexpectedIOE(e);
-            }
+            return read(context.getNodeFactory().objectNode(), context);
         }
         Object empty = empty(context);
         if (empty == null) {
@@ -237,28 +232,49 @@ final class CheckedDeserializer extends DelegatingDeserializer {
         return property != null && isMember() && property.getAnnotation(annotation) != null;
     }
 
-    static final class Installer extends BeanDeserializerModifier {
+    /** Jackson passes its deserializer for {@link Optional} to the {@link Installer} only if a module has supplied it. */
+    @SuppressWarnings("serial")
+    static final class Optionals extends SimpleDeserializers {
         @Override
-        public JsonDeserializer<?> modifyDeserializer(
-                DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> found) {
+        public ValueDeserializer<?> findReferenceDeserializer(
+                ReferenceType type,
+                DeserializationConfig config,
+                BeanDescription.Supplier bean,
+                @Nullable TypeDeserializer contentType,
+                @Nullable ValueDeserializer<?> content) {
+            return new Jdk8OptionalDeserializer(type, null, contentType, content);
+        }
+    }
+
+    @SuppressWarnings("serial")
+    static final class Installer extends ValueDeserializerModifier {
+        @Override
+        public ValueDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> found) {
             return bean.getType().isJavaLangObject() ? found : new CheckedDeserializer(found);
         }
 
         @Override
-        public JsonDeserializer<?> modifyReferenceDeserializer(
-                DeserializationConfig config, ReferenceType type, BeanDescription bean, JsonDeserializer<?> found) {
+        public ValueDeserializer<?> modifyReferenceDeserializer(
+                DeserializationConfig config,
+                ReferenceType type,
+                BeanDescription.Supplier bean,
+                ValueDeserializer<?> found) {
             return modifyDeserializer(config, bean, found);
         }
 
         @Override
-        public JsonDeserializer<?> modifyCollectionDeserializer(
-                DeserializationConfig config, CollectionType type, BeanDescription bean, JsonDeserializer<?> found) {
+        public ValueDeserializer<?> modifyCollectionDeserializer(
+                DeserializationConfig config,
+                CollectionType type,
+                BeanDescription.Supplier bean,
+                ValueDeserializer<?> found) {
             return modifyDeserializer(config, bean, found);
         }
 
         @Override
-        public JsonDeserializer<?> modifyMapDeserializer(
-                DeserializationConfig config, MapType type, BeanDescription bean, JsonDeserializer<?> found) {
+        public ValueDeserializer<?> modifyMapDeserializer(
+                DeserializationConfig config, MapType type, BeanDescription.Supplier bean, ValueDeserializer<?> found) {
             return modifyDeserializer(config, bean, found);
         }
     }

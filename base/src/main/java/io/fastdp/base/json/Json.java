@@ -5,40 +5,41 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.deser.std.UntypedObjectDeserializer;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.type.LogicalType;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.deser.jdk.UntypedObjectDeserializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.type.LogicalType;
 
-/** The process's only mapper. It parses JSON into maps, lists, strings, booleans, numbers and {@link #NULL}. */
+/**
+ * The process's only mapper. It parses JSON into maps, lists, strings, booleans, numbers and {@link #NULL}. Jackson's
+ * exceptions are unchecked, so each method that reads turns them into an {@link IOException}.
+ */
 public final class Json {
     /** JSON's {@code null}, so that parsed values contain no Java {@code null}. */
     public static final Object NULL = NullNode.getInstance();
@@ -47,25 +48,27 @@ public final class Json {
     public static final StreamReadConstraints LIMITS =
             StreamReadConstraints.builder().maxNestingDepth(100).build();
 
-    static final ObjectMapper MAPPER = JsonMapper.builder(
-                    JsonFactory.builder().streamReadConstraints(LIMITS).build())
-            .addModule(new Jdk8Module())
+    static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(LIMITS)
+                    // An escape can also stand for an unpaired surrogate, which UTF-8 cannot encode.
+                    .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+                    .build())
             .addModule(new SimpleModule()
+                    .setDeserializers(new CheckedDeserializer.Optionals())
                     .addSerializer(new JsonWriter.Lists())
                     .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                     .addDeserializer(Object.class, new Untyped())
                     .setDeserializerModifier(new CheckedDeserializer.Installer()))
             .annotationIntrospector(new RecordIntrospector())
-            .visibility(PropertyAccessor.ALL, Visibility.NONE)
-            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-            .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
+            .changeDefaultVisibility(all -> all.with(Visibility.NONE).withFieldVisibility(Visibility.ANY))
+            .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
             .withConfigOverride(
                     JsonField.class,
                     field -> field.setIncludeAsProperty(JsonInclude.Value.construct(Include.NON_EMPTY, null)))
-            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS, SerializationFeature.WRAP_EXCEPTIONS)
+            .disable(SerializationFeature.WRAP_EXCEPTIONS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS, MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
             .withCoercionConfig(
                     LogicalType.Textual,
                     text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
@@ -82,6 +85,8 @@ public final class Json {
                 throw new IOException("not a JSON object");
             }
             return JsonField.root(MAPPER.readValue(parser, Object.class)).members();
+        } catch (JacksonException e) {
+            throw new JsonSyntaxException(e);
         }
     }
 
@@ -89,7 +94,7 @@ public final class Json {
     public static <T extends JsonRecord> T read(byte[] text, Class<T> type) throws IOException {
         try {
             return MAPPER.readValue(text, type);
-        } catch (JsonMappingException e) {
+        } catch (JacksonException e) {
             String problem = CheckedDeserializer.expected(e)
                     .map(it -> "is missing or not " + it)
                     .orElse(CheckedDeserializer.cause(e));
@@ -104,7 +109,7 @@ public final class Json {
             while (parser.nextToken() != null) {
                 documents.add(MAPPER.readValue(parser, Object.class));
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new JsonSyntaxException(e);
         }
         return documents;
@@ -112,14 +117,15 @@ public final class Json {
 
     /** Parses one value that a user wrote, and rejects duplicate keys and trailing text. Blank text is {@link #NULL}. */
     public static Object readStrict(String text) throws IOException {
-        try (JsonParser parser = MAPPER.createParser(text.getBytes(UTF_8))) {
-            parser.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION.mappedFeature());
+        try (JsonParser parser = MAPPER.reader()
+                .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .createParser(text.getBytes(UTF_8))) {
             Object value = parser.nextToken() == null ? NULL : MAPPER.readValue(parser, Object.class);
             if (parser.nextToken() != null) {
-                throw new IOException("Trailing token '" + parser.getText() + "' found after value");
+                throw new IOException("Trailing token '" + parser.getString() + "' found after value");
             }
             return value;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new JsonSyntaxException(e);
         }
     }
@@ -131,19 +137,18 @@ public final class Json {
 
     /** Serializes a value as compact UTF-8. */
     public static byte[] write(Object value) {
-        try {
-            return MAPPER.writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return MAPPER.writeValueAsBytes(value);
     }
 
     /** Like {@link #write(Object)}, but never holds the whole text. The stream stays open. */
     public static void write(Object value, OutputStream out) throws IOException {
-        MAPPER.writer().without(StreamWriteFeature.AUTO_CLOSE_TARGET).writeValue(out, value);
+        try {
+            MAPPER.writer().without(StreamWriteFeature.AUTO_CLOSE_TARGET).writeValue(out, value);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        }
     }
 
-    @SuppressWarnings("serial")
     private static final class Untyped extends UntypedObjectDeserializer {
         Untyped() {
             super((JavaType) null, null);
@@ -154,7 +159,7 @@ public final class Json {
         public void resolve(DeserializationContext context) {}
 
         @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
             return parser.hasToken(JsonToken.VALUE_NULL) ? NULL : super.deserialize(parser, context);
         }
 

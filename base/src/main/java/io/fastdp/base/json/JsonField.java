@@ -2,9 +2,6 @@ package io.fastdp.base.json;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
@@ -17,6 +14,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.util.TokenBuffer;
 
 /**
  * Strict, typed access to parsed JSON: a value together with its path from the root. Reading a missing or mistyped
@@ -102,23 +102,20 @@ public final class JsonField {
     }
 
     private Object bind(ObjectReader reader) {
-        try (TokenBuffer tokens = new TokenBuffer(Json.MAPPER, false)) {
-            Json.MAPPER.writeValue(tokens, value());
-            return reader.readValue(tokens.asParser());
-        } catch (JsonMappingException e) {
+        try (TokenBuffer tokens = Json.MAPPER.writeValueIntoBuffer(value())) {
+            return reader.readValue(tokens);
+        } catch (JacksonException e) {
             throw CheckedDeserializer.expected(e)
                     .map(at(e)::wrong)
                     .orElseGet(() -> at(e).invalid(CheckedDeserializer.cause(e)));
-        } catch (IOException e) {
-            throw invalid("is invalid: " + e.getMessage());
         }
     }
 
     /** Returns the field at which binding this one failed. */
-    JsonField at(JsonMappingException failure) {
+    JsonField at(JacksonException failure) {
         JsonField field = this;
-        for (JsonMappingException.Reference step : failure.getPath()) {
-            field = step.getFieldName() == null ? field.element(step.getIndex()) : field.get(step.getFieldName());
+        for (JacksonException.Reference step : failure.getPath()) {
+            field = step.getPropertyName() == null ? field.element(step.getIndex()) : field.get(step.getPropertyName());
         }
         return field;
     }

@@ -1,13 +1,13 @@
 package io.fastdp.base.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
+import tools.jackson.core.JacksonException;
 
 /** Text is not well-formed JSON. The message gives the reason without the position. */
 public final class JsonSyntaxException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    JsonSyntaxException(JsonProcessingException cause) {
+    public JsonSyntaxException(JacksonException cause) {
         super(cause.getOriginalMessage(), cause);
     }
 }

@@ -1,28 +1,26 @@
 package io.fastdp.base.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.io.SerializedString;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.ser.std.StdSerializer;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.google.common.base.Joiner;
 import com.google.common.collect.AbstractIterator;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.io.SerializedString;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ser.std.StdSerializer;
 
 /**
  * Serializes values as text. The {@code go...} methods match Go's {@code encoding/json} byte for byte, because scripts
@@ -59,50 +57,46 @@ public final class JsonWriter {
      * @param withOmitted whether to include the lists that are omitted because they are empty
      */
     public static Object outline(Object value, boolean withOmitted) {
-        try {
-            return Json.MAPPER.readValue(outlineTokens(value, withOmitted), Object.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.MAPPER.readValue(outlineTokens(value, withOmitted), Object.class);
     }
 
-    private static JsonParser outlineTokens(Object value, boolean withOmitted) throws IOException {
-        TokenBuffer tokens = new TokenBuffer(Json.MAPPER, false);
-        Json.MAPPER.writer().withAttribute(Lists.class, withOmitted).writeValue(tokens, value);
-        return tokens.asParser();
+    private static JsonParser outlineTokens(Object value, boolean withOmitted) {
+        return Json.MAPPER
+                .writer()
+                .withAttribute(Lists.class, withOmitted)
+                .writeValueIntoBuffer(value)
+                .asParser();
     }
 
     /** Writes collections. In an outline, whose attribute is {@code withOmitted}, it embeds them instead. */
-    @SuppressWarnings("serial")
     static class Lists extends StdSerializer<Collection<?>> {
         Lists() {
-            super(Collection.class, false);
+            super(Collection.class);
         }
 
         @Override
-        public boolean isEmpty(SerializerProvider provider, Collection<?> list) {
+        public boolean isEmpty(SerializationContext provider, Collection<?> list) {
             return list.isEmpty() && !Boolean.TRUE.equals(provider.getAttribute(Lists.class));
         }
 
         @Override
-        public void serialize(Collection<?> list, JsonGenerator out, SerializerProvider provider) throws IOException {
+        public void serialize(Collection<?> list, JsonGenerator out, SerializationContext provider) {
             if (provider.getAttribute(Lists.class) != null) {
                 out.writeEmbeddedObject(list);
                 return;
             }
             out.writeStartArray();
             for (Object element : list) {
-                provider.defaultSerializeValue(element, out);
+                provider.writeValue(out, element);
             }
             out.writeEndArray();
         }
     }
 
     /** A serializer for {@code @JsonSerialize} that writes an empty list as {@code null}, as Go writes a nil slice. */
-    @SuppressWarnings("serial")
     public static final class NullIfEmpty extends Lists {
         @Override
-        public void serialize(Collection<?> list, JsonGenerator out, SerializerProvider provider) throws IOException {
+        public void serialize(Collection<?> list, JsonGenerator out, SerializationContext provider) {
             if (list.isEmpty()) {
                 out.writeNull();
             } else {
@@ -114,48 +108,40 @@ public final class JsonWriter {
     /** Copies an outline's tokens, and fills in its lists one element at a time. Not thread-safe. */
     private static final class GoChunks extends AbstractIterator<String> {
         private final StringWriter text = new StringWriter();
-        private final SerializerProvider provider = Json.MAPPER.getSerializerProviderInstance();
         private final GoEscapes escapes = new GoEscapes();
         private final JsonParser outline;
         private final JsonGenerator out;
         private @Nullable Iterator<?> elements;
 
         GoChunks(Object value, boolean isIndented) {
-            try {
-                outline = outlineTokens(value, false);
-                out = Json.MAPPER.createGenerator(text).setCharacterEscapes(escapes);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            outline = outlineTokens(value, false);
+            ObjectWriter writer = Json.MAPPER.writer().with(escapes);
             if (isIndented) {
                 DefaultIndenter indenter = new DefaultIndenter("    ", "\n");
-                out.setPrettyPrinter(new DefaultPrettyPrinter(Separators.createDefaultInstance()
-                                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                writer = writer.with(new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                                .withObjectNameValueSpacing(Separators.Spacing.AFTER)
                                 .withObjectEmptySeparator("")
                                 .withArrayEmptySeparator(""))
                         .withObjectIndenter(indenter)
                         .withArrayIndenter(indenter));
             }
+            out = writer.createGenerator(text);
         }
 
         @Override
         protected @Nullable String computeNext() {
             text.getBuffer().setLength(0);
-            try {
-                boolean hasMore = true;
-                while (hasMore && text.getBuffer().length() + out.getOutputBuffered() < CHUNK_LENGTH) {
-                    hasMore = step();
-                }
-                out.flush();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+            boolean hasMore = true;
+            while (hasMore && text.getBuffer().length() + out.streamWriteOutputBuffered() < CHUNK_LENGTH) {
+                hasMore = step();
             }
+            out.flush();
             return text.getBuffer().isEmpty() ? endOfData() : escapes.replaceSurrogates(text.toString());
         }
 
-        private boolean step() throws IOException {
+        private boolean step() {
             if (elements != null && elements.hasNext()) {
-                provider.defaultSerializeValue(elements.next(), out);
+                out.writePOJO(elements.next());
             } else if (elements != null) {
                 out.writeEndArray();
                 elements = null;

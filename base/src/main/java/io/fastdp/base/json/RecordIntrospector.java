@@ -1,26 +1,9 @@
 package io.fastdp.base.json;
 
-import static com.fasterxml.jackson.databind.PropertyNamingStrategies.UPPER_CAMEL_CASE;
+import static tools.jackson.databind.PropertyNamingStrategies.UPPER_CAMEL_CASE;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializable;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
-import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Primitives;
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.net.InetAddress;
@@ -33,6 +16,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JacksonSerializable;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.std.StdDeserializer;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 
 /**
  * Names and orders the members of a {@link JsonRecord}, and binds all other types to the text that {@code toString}
@@ -44,7 +42,7 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
     private static final List<Class<?>> NOT_TEXT = List.of(
             JsonRecord.class,
             JsonField.class,
-            JsonSerializable.class,
+            JacksonSerializable.class,
             String.class,
             Number.class,
             Boolean.class,
@@ -53,26 +51,26 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
             Optional.class);
 
     @Override
-    public @Nullable Object findNamingStrategy(AnnotatedClass type) {
+    public @Nullable Object findNamingStrategy(MapperConfig<?> config, AnnotatedClass type) {
         return JsonRecord.Capitalized.class.isAssignableFrom(type.getRawType()) ? UPPER_CAMEL_CASE : null;
     }
 
     @Override
-    public String @Nullable [] findSerializationPropertyOrder(AnnotatedClass type) {
+    public String @Nullable [] findSerializationPropertyOrder(MapperConfig<?> config, AnnotatedClass type) {
         RecordComponent[] all = type.getRawType().getRecordComponents();
         return all == null ? null : Stream.of(all).map(RecordComponent::getName).toArray(String[]::new);
     }
 
     @Override
-    public Object findSerializer(Annotated target) {
-        return isText(target) ? new Writer(false) : super.findSerializer(target);
+    public Object findSerializer(MapperConfig<?> config, Annotated target) {
+        return isText(target) ? new Writer(false) : super.findSerializer(config, target);
     }
 
     @Override
-    public Object findDeserializer(Annotated target) {
+    public Object findDeserializer(MapperConfig<?> config, Annotated target) {
         return isText(target)
                 ? new CheckedDeserializer(new Reader(target.getRawType(), null))
-                : super.findDeserializer(target);
+                : super.findDeserializer(config, target);
     }
 
     private static boolean isText(Annotated target) {
@@ -92,7 +90,7 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
         }
     }
 
-    private static final class Writer extends JsonSerializer<Object> implements ContextualSerializer {
+    private static final class Writer extends ValueSerializer<Object> {
         private final boolean isCode;
 
         Writer(boolean isCode) {
@@ -100,12 +98,12 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
         }
 
         @Override
-        public JsonSerializer<?> createContextual(SerializerProvider provider, @Nullable BeanProperty property) {
+        public ValueSerializer<?> createContextual(SerializationContext provider, @Nullable BeanProperty property) {
             return new Writer(codeOf(property) != null);
         }
 
         @Override
-        public void serialize(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
+        public void serialize(Object value, JsonGenerator out, SerializationContext provider) {
             if (isCode) {
                 out.writeString(((Enum<?>) value).name().toLowerCase(Locale.ROOT));
             } else {
@@ -114,7 +112,7 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
         }
     }
 
-    private static final class Reader extends StdDeserializer<Object> implements ContextualDeserializer {
+    private static final class Reader extends StdDeserializer<Object> {
         private final @Nullable BeanProperty property;
 
         Reader(Class<?> type, @Nullable BeanProperty property) {
@@ -123,16 +121,16 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
         }
 
         @Override
-        public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+        public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
             return new Reader(_valueClass, property);
         }
 
         @Override
-        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
             if (!parser.hasToken(JsonToken.VALUE_STRING)) {
                 return context.handleUnexpectedToken(String.class, parser);
             }
-            String text = parser.getText();
+            String text = parser.getString();
             JsonCode code = codeOf(property);
             if (property != null && code != null) {
                 Optional<?> known = Stream.of(text, code.ifUnknown())

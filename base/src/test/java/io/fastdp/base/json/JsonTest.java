@@ -29,7 +29,8 @@ class JsonTest {
 
     @Test
     void strictParsingRejectsDuplicateKeysTrailingTextAndDeepNesting() {
-        assertThatThrownBy(() -> Json.readStrict("{\"a\":1,\"a\":2}")).hasMessageContaining("Duplicate field 'a'");
+        assertThatThrownBy(() -> Json.readStrict("{\"a\":1,\"a\":2}"))
+                .hasMessageContaining("Duplicate Object property \"a\"");
         assertThatThrownBy(() -> Json.readStrict("{} {}")).hasMessageContaining("Trailing token");
         assertThatThrownBy(() -> Json.readStrict("[".repeat(101) + "]".repeat(101)))
                 .isInstanceOf(JsonSyntaxException.class);

@@ -1,11 +1,11 @@
 package io.fastdp.diagnostics.report;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.base.json.JsonWriter.NullIfEmpty;
 import java.util.List;
+import tools.jackson.databind.annotation.JsonSerialize;
 
 /** The DNS server's section of the report. Its address is blank until it listens. */
 public record DnsReport(

@@ -5,7 +5,6 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord.Capitalized;
@@ -18,6 +17,7 @@ import io.fastdp.mesh.peer.PeerName;
 import java.net.Inet4Address;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.annotation.JsonSerialize;
 
 /**
  * The state of an agent's IP address allocator (IPAM), as its status report gives it. Immutable.

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.google.common.primitives.UnsignedLong;
 import io.fastdp.base.json.JsonLenient;
 import io.fastdp.base.json.JsonRecord;
@@ -12,6 +11,7 @@ import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.base.json.JsonWriter.NullIfEmpty;
 import java.math.BigInteger;
 import java.util.List;
+import tools.jackson.databind.annotation.JsonSerialize;
 
 /**
  * One peer of the mesh and its connections, as shown by {@code status peers} and the report. Immutable.

@@ -1,11 +1,5 @@
 package io.fastdp.diagnostics.runtime;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.toml.TomlFactory;
 import io.fastdp.base.file.IoReason;
 import io.fastdp.base.text.TextDecoder;
 import java.io.IOException;
@@ -17,6 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.dataformat.toml.TomlFactory;
 
 /**
  * The values of a TOML file, the configuration format of containerd and CRI-O. Every value is kept as text, and a single
@@ -47,18 +48,18 @@ final class TomlDocument {
 
     static TomlDocument parse(String text) throws IOException {
         Map<List<String>, List<String>> values = new HashMap<>();
-        try (JsonParser parser = new TomlFactory().createParser(text)) {
+        try (JsonParser parser = new TomlFactory().createParser(ObjectReadContext.empty(), text)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.FIELD_NAME || token.isScalarValue()) {
+                if (token == JsonToken.PROPERTY_NAME || token.isScalarValue()) {
                     List<String> elements = values.computeIfAbsent(currentKey(parser), key -> new ArrayList<>());
                     if (token.isScalarValue()) {
-                        elements.add(parser.getText());
+                        elements.add(parser.getString());
                     }
                 }
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             // The parser's own message can quote the file, which may hold passwords of registries.
-            JsonLocation at = e.getLocation();
+            TokenStreamLocation at = e.getLocation();
             throw new IOException((at == null ? "it" : "line " + at.getLineNr()) + " is not valid TOML", e);
         } catch (StackOverflowError e) {
             // The parser is recursive, and does not limit its depth.
@@ -69,9 +70,9 @@ final class TomlDocument {
 
     private static List<String> currentKey(JsonParser parser) {
         List<String> key = new ArrayList<>();
-        for (JsonStreamContext level = parser.getParsingContext(); level != null; level = level.getParent()) {
+        for (TokenStreamContext level = parser.streamReadContext(); level != null; level = level.getParent()) {
             if (level.inObject()) {
-                key.add(0, level.getCurrentName());
+                key.add(0, level.currentName());
             }
         }
         return key;

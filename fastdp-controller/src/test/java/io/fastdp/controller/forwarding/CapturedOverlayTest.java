@@ -3,8 +3,6 @@ package io.fastdp.controller.forwarding;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.controller.forwarding.learning.FrameKind;
 import io.fastdp.controller.forwarding.path.HeartbeatFrame;
 import io.fastdp.controller.forwarding.plan.MatchBits;
@@ -27,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Compares frames that Weave Net sent on the fast datapath with those that this agent would send. */
 class CapturedOverlayTest {
@@ -117,7 +117,7 @@ class CapturedOverlayTest {
         try (InputStream vectors = resource("fastdp.json")) {
             for (JsonNode vector : new ObjectMapper().readTree(vectors)) {
                 JsonNode inputs = vector.get("inputs");
-                byte[] octets = vector.get("name").asText().startsWith("tunnel-id")
+                byte[] octets = vector.get("name").asString().startsWith("tunnel-id")
                         ? ByteBuffer.allocate(8)
                                 .putLong(id(
                                         inputs.get("src_short_id").asInt(),
@@ -128,9 +128,9 @@ class CapturedOverlayTest {
                                 inputs.get("datapath_mtu").asInt());
 
                 assertThat(octets)
-                        .as(vector.get("name").asText())
+                        .as(vector.get("name").asString())
                         .asHexString()
-                        .isEqualToIgnoringCase(vector.get("hex").asText());
+                        .isEqualToIgnoringCase(vector.get("hex").asString());
             }
         }
     }

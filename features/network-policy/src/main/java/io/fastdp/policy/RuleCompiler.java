@@ -163,7 +163,7 @@ final class RuleCompiler {
             } else if (peer instanceof IpBlock block
                     && IpVersion.of(block.network().address()) == family) {
                 blocks.addAll(addresses(block, family));
-                (block.includesForwarded() ? Collections.unmodifiableList(blocks) : listed)
+                (block.includesForwarded() ? blocks : listed)
                         .addAll(nodes(family, node -> !block.contains(node.bridgeAddress()) && node.isIn(block)));
                 excepted.addAll(nodes(family, node -> block.contains(node.bridgeAddress()) && !node.isIn(block)));
             }

@@ -2,7 +2,6 @@ package io.fastdp.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.policy.Nodes.Ends;
 import io.fastdp.policy.VectorCasesTest.Case;
@@ -20,6 +19,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Established connections while policies and pods change. */
 class ConnectionScriptsTest {
@@ -44,7 +44,7 @@ class ConnectionScriptsTest {
     void connectionsContinueOrEndAsExpected(Case script, boolean strict) {
         Scene scene = new Scene(VectorCasesTest.VECTORS
                 .get("worlds")
-                .get(script.json().get("world").asText()));
+                .get(script.json().get("world").asString()));
         scene.nodes.sync();
         Map<String, Connection> named = new HashMap<>();
         Set<AttemptedConnection> tracked = new HashSet<>();
@@ -52,7 +52,7 @@ class ConnectionScriptsTest {
 
         for (JsonNode event : script.json().get("events")) {
             boolean passes;
-            switch (event.get("type").asText()) {
+            switch (event.get("type").asString()) {
                 case "ops" -> {
                     event.get("ops").forEach(op -> scene.world.apply(VectorCasesTest.map(op)));
                     Set<InetAddress> released = scene.nodes.sync();
@@ -61,17 +61,17 @@ class ConnectionScriptsTest {
                 }
                 case "open" -> {
                     Connection opened = connection(scene, event);
-                    named.put(event.get("conn").asText(), opened);
+                    named.put(event.get("conn").asString(), opened);
                     passes = passes(scene, opened, tracked, true);
                 }
                 default -> {
-                    Connection connection = named.get(event.get("conn").asText());
-                    boolean reply = event.get("dir").asText().equals("reply");
+                    Connection connection = named.get(event.get("conn").asString());
+                    boolean reply = event.get("dir").asString().equals("reply");
                     passes = passes(scene, reply ? connection.reversed() : connection, tracked, false);
                 }
             }
             String expected = event.path(strict ? "expect_strict" : "expect_sticky")
-                    .asText(event.path("expect").asText());
+                    .asString(event.path("expect").asString());
             if (passes != expected.equals("A")) {
                 wrong.add(event + " passes: " + passes);
             }
@@ -81,9 +81,9 @@ class ConnectionScriptsTest {
     }
 
     private static Connection connection(Scene scene, JsonNode event) {
-        String source = event.get("src").asText();
-        String destination = event.get("dst").asText();
-        int protocol = event.get("proto").asText().equals("TCP") ? 6 : 17;
+        String source = event.get("src").asString();
+        String destination = event.get("dst").asString();
+        int protocol = event.get("proto").asString().equals("TCP") ? 6 : 17;
         AttemptedConnection flow = new AttemptedConnection(
                 scene.address(source, false),
                 scene.address(destination, false),

@@ -3,7 +3,6 @@ package io.fastdp.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.NftChain;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Runs in a network namespace of its own, without packets. */
 public class KernelTablesKernelTest {
@@ -88,7 +88,7 @@ public class KernelTablesKernelTest {
     @Tag("slow")
     void kernelAcceptsTheTablesOfAllCases() throws IOException {
         for (Case given : (Iterable<Case>) VectorCasesTest.cases()::iterator) {
-            Scene scene = scene(given.json().get("world").asText());
+            Scene scene = scene(given.json().get("world").asString());
             attachAll(scene);
             for (JsonNode step : given.json().get("steps")) {
                 step.get("ops").forEach(op -> scene.world.apply(VectorCasesTest.map(op)));

@@ -2,7 +2,6 @@ package io.fastdp.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.policy.VectorCasesTest.Scene;
 import io.fastdp.policy.model.Trees;
 import io.fastdp.policy.table.Field;
@@ -15,6 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Known errors of Weave Net's policy controller, on two nodes with the namespaces x, y and z of three pods each. */
 class RegressionTest {

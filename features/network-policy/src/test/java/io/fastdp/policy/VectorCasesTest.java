@@ -2,8 +2,6 @@ package io.fastdp.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.policy.Nodes.Ends;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.testing.SimulatedCluster;
@@ -20,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The truth tables of {@code vectors/network-policy-cases.json}, by the evaluator and by the tables that nodes would have. */
 class VectorCasesTest {
@@ -43,7 +43,7 @@ class VectorCasesTest {
     record Case(JsonNode json) {
         @Override
         public String toString() {
-            return json.get("id").asText();
+            return json.get("id").asString();
         }
     }
 
@@ -61,7 +61,7 @@ class VectorCasesTest {
     @Tag("slow")
     void evaluatorAndTablesAgreeWithTheTruthTable(Case given) {
         Scene scene =
-                new Scene(VECTORS.get("worlds").get(given.json().get("world").asText()));
+                new Scene(VECTORS.get("worlds").get(given.json().get("world").asString()));
         List<String> wrong = new ArrayList<>();
 
         int place = 0;
@@ -77,7 +77,7 @@ class VectorCasesTest {
                                     "step " + current + " " + probe.getKey(),
                                     row.getKey(),
                                     step.get("endpoints"),
-                                    row.getValue().asText(),
+                                    row.getValue().asString(),
                                     wrong)));
             given.json().path("flows").forEach(flow -> {
                 if (flow.get("step").asInt() == current) {
@@ -96,7 +96,7 @@ class VectorCasesTest {
 
         Scene(JsonNode json) {
             List<String> names = new ArrayList<>();
-            json.get("nodes").forEach(each -> names.add(each.get("name").asText()));
+            json.get("nodes").forEach(each -> names.add(each.get("name").asString()));
             nodes = new Nodes(names);
             world = new SimulatedCluster(map(json), nodes::tell);
             nodes.locate(world.nodes());
@@ -111,7 +111,7 @@ class VectorCasesTest {
             for (int i = 0; i < row.length(); i++) {
                 char expected = row.charAt(i);
                 if (expected == 'A' || expected == 'D') {
-                    String destination = endpoints.get(i).asText();
+                    String destination = endpoints.get(i).asString();
                     int slash = probe.lastIndexOf('/');
                     String protocol = probe.substring(probe.lastIndexOf(' ') + 1, slash);
                     boolean ipv6 = protocol.endsWith("6");
@@ -126,16 +126,16 @@ class VectorCasesTest {
         }
 
         void flow(JsonNode flow, List<String> wrong) {
-            String source = flow.path("seen_as").asText(flow.get("src").asText());
-            String destination = flow.get("dst").asText();
+            String source = flow.path("seen_as").asString(flow.get("src").asString());
+            String destination = flow.get("dst").asString();
             boolean self = flow.path("self").asBoolean();
             AttemptedConnection seen = new AttemptedConnection(
                     address(source, false),
                     address(destination, false),
-                    PROTOCOLS.get(flow.get("proto").asText()),
+                    PROTOCOLS.get(flow.get("proto").asString()),
                     flow.get("port").asInt());
             // What the table leaves to each implementation, Kubernetes promises: no pod is kept from itself.
-            boolean expected = flow.get("expect").asText().equals("A")
+            boolean expected = flow.get("expect").asString().equals("A")
                     || flow.path("hairpin").asBoolean();
             if (self) {
                 assertThat(nodes.states().get(0).evaluator().explain(seen).allowed())

@@ -1,7 +1,5 @@
 package io.fastdp.ipam.gossip;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.election.AcceptedValue;
 import io.fastdp.ipam.election.NodeId;
@@ -22,6 +20,8 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A test vector: bytes that Weave Net encoded, and the values in them. */
 record AllocationVector(String name, JsonNode inputs, String hex) {
@@ -36,9 +36,9 @@ record AllocationVector(String name, JsonNode inputs, String hex) {
             }
             return stream(JSON.readTree(in))
                     .map(node -> new AllocationVector(
-                            node.get("name").asText(),
+                            node.get("name").asString(),
                             node.get("inputs"),
-                            node.get("hex").asText()))
+                            node.get("hex").asString()))
                     .toList()
                     .stream();
         } catch (IOException e) {
@@ -55,7 +55,7 @@ record AllocationVector(String name, JsonNode inputs, String hex) {
         inputs.get("nicknames")
                 .properties()
                 .forEach(entry -> nickNames.put(
-                        PeerName.parse(entry.getKey()), entry.getValue().asText()));
+                        PeerName.parse(entry.getKey()), entry.getValue().asString()));
         return new AllocationState(
                 inputs.get("now").asLong(),
                 nickNames,
@@ -107,7 +107,7 @@ record AllocationVector(String name, JsonNode inputs, String hex) {
     private static NodeId nodeId(JsonNode node, String prefix) {
         return new NodeId(
                 peer(node.get(prefix + "_name")),
-                PeerUid.parse(node.get(prefix + "_uid").asText()));
+                PeerUid.parse(node.get(prefix + "_uid").asString()));
     }
 
     private static List<PeerName> peers(JsonNode names) {
@@ -115,7 +115,7 @@ record AllocationVector(String name, JsonNode inputs, String hex) {
     }
 
     private static PeerName peer(JsonNode name) {
-        return PeerName.parse(name.asText());
+        return PeerName.parse(name.asString());
     }
 
     private static Stream<JsonNode> stream(JsonNode array) {

@@ -2,7 +2,6 @@ package io.fastdp.mesh.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.vectors.Vector;
 import io.fastdp.mesh.wire.ProtocolException;
@@ -15,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 class RoutesVectorsTest {
     static Stream<Vector> topologies() {
@@ -46,8 +46,8 @@ class RoutesVectorsTest {
         Map<String, List<String>> printed = new TreeMap<>();
         vector.inputs()
                 .get(table)
-                .fieldNames()
-                .forEachRemaining(source -> printed.put(
+                .propertyNames()
+                .forEach(source -> printed.put(
                         source,
                         routes.apply(PeerName.parse(source)).stream()
                                 .map(PeerName::toString)
@@ -63,7 +63,7 @@ class RoutesVectorsTest {
                 .forEach(entry -> expected.put(
                         entry.getKey(),
                         Vector.stream(entry.getValue())
-                                .map(JsonNode::asText)
+                                .map(JsonNode::asString)
                                 .sorted()
                                 .toList()));
         return expected;

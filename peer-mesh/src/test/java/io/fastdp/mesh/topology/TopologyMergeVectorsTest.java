@@ -2,7 +2,6 @@ package io.fastdp.mesh.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.mesh.vectors.Vector;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 class TopologyMergeVectorsTest {
     static Stream<Vector> sequences() {
@@ -32,7 +32,7 @@ class TopologyMergeVectorsTest {
 
         for (JsonNode update : vector.inputs().get("update_hex")) {
             last = Optional.of(
-                    topology.merge(TopologyCodec.decode(HexFormat.of().parseHex(update.asText()))));
+                    topology.merge(TopologyCodec.decode(HexFormat.of().parseHex(update.asString()))));
             topology = last.get().topology();
         }
 
@@ -73,7 +73,7 @@ class TopologyMergeVectorsTest {
 
     private static List<PeerName> names(Vector vector, String input) {
         return Vector.stream(vector.inputs().get(input))
-                .map(name -> PeerName.parse(name.asText()))
+                .map(name -> PeerName.parse(name.asString()))
                 .toList();
     }
 
@@ -97,12 +97,12 @@ class TopologyMergeVectorsTest {
 
     private static List<Object> table(JsonNode peer) {
         return List.of(
-                peer.get("Name").asText(),
-                peer.get("NickName").asText(),
-                peer.get("UID").asText(),
+                peer.get("Name").asString(),
+                peer.get("NickName").asString(),
+                peer.get("UID").asString(),
                 peer.get("Version").asLong(),
                 peer.get("HasShortID").asBoolean(),
                 peer.get("ShortID").asInt(),
-                Vector.stream(peer.get("Conns")).map(JsonNode::asText).toList());
+                Vector.stream(peer.get("Conns")).map(JsonNode::asString).toList());
     }
 }

@@ -1,7 +1,5 @@
 package io.fastdp.mesh.vectors;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
@@ -18,6 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** One entry of a vector file: octets and the values that they encode. */
 public record Vector(String name, JsonNode inputs, String hex) {
@@ -32,9 +32,9 @@ public record Vector(String name, JsonNode inputs, String hex) {
             }
             return stream(JSON.readTree(in))
                     .map(node -> new Vector(
-                            node.get("name").asText(),
+                            node.get("name").asString(),
                             node.get("inputs"),
-                            node.get("hex").asText()))
+                            node.get("hex").asString()))
                     .toList()
                     .stream();
         } catch (IOException e) {
@@ -56,7 +56,7 @@ public record Vector(String name, JsonNode inputs, String hex) {
     }
 
     public String text(String input) {
-        return inputs.get(input).asText();
+        return inputs.get(input).asString();
     }
 
     public boolean has(String input) {
@@ -76,7 +76,7 @@ public record Vector(String name, JsonNode inputs, String hex) {
         Map<String, String> map = new TreeMap<>();
         inputs.get(input)
                 .properties()
-                .forEach(entry -> map.put(entry.getKey(), entry.getValue().asText()));
+                .forEach(entry -> map.put(entry.getKey(), entry.getValue().asString()));
         return map;
     }
 
@@ -86,17 +86,17 @@ public record Vector(String name, JsonNode inputs, String hex) {
                 ? Optional.of(ShortId.of(peer.get("short_id").asInt()))
                 : Optional.empty();
         PeerSummary summary = new PeerSummary(
-                PeerName.parse(peer.get("name").asText()),
-                peer.get("nickname").asText(),
-                PeerUid.parse(peer.get("uid").asText()),
+                PeerName.parse(peer.get("name").asString()),
+                peer.get("nickname").asString(),
+                PeerUid.parse(peer.get("uid").asString()),
                 peer.get("version").asLong(),
                 shortId);
         return new PeerDescription(
                 summary,
                 stream(peer.get("connections"))
                         .map(c -> new ConnectionSummary(
-                                PeerName.parse(c.get("peer").asText()),
-                                c.get("address").asText(),
+                                PeerName.parse(c.get("peer").asString()),
+                                c.get("address").asString(),
                                 c.get("outbound").asBoolean(),
                                 c.get("established").asBoolean()))
                         .toList());

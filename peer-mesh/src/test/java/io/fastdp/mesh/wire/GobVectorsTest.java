@@ -2,7 +2,6 @@ package io.fastdp.mesh.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.mesh.vectors.Vector;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 class GobVectorsTest {
     private static final GobType FEATURES = GobType.map("", GobType.STRING, GobType.STRING);
@@ -40,11 +40,11 @@ class GobVectorsTest {
         JsonNode value = vector.inputs().get("value");
 
         switch (type) {
-            case "uint" -> writer.unsigned(Long.parseUnsignedLong(value.asText()));
-            case "int" -> writer.write(GobType.INT, slot -> slot.integer(Long.parseLong(value.asText())));
+            case "uint" -> writer.unsigned(Long.parseUnsignedLong(value.asString()));
+            case "int" -> writer.write(GobType.INT, slot -> slot.integer(Long.parseLong(value.asString())));
             case "bool" -> writer.write(GobType.BOOL, slot -> slot.bool(value.asBoolean()));
-            case "string" -> writer.text(value.asText());
-            case "bytes" -> writer.bytes(HexFormat.of().parseHex(value.asText()));
+            case "string" -> writer.text(value.asString());
+            case "bytes" -> writer.bytes(HexFormat.of().parseHex(value.asString()));
             case "map" -> writeMap(writer, value);
             case "stream" -> value.forEach(map -> writeMap(writer, map));
             case "struct" -> writer.write(STRUCT, slot -> writeStruct(slot, value));
@@ -61,12 +61,13 @@ class GobVectorsTest {
         JsonNode value = vector.inputs().get("value");
 
         switch (vector.text("type")) {
-            case "uint" -> assertThat(reader.next("value").asUint()).isEqualTo(Long.parseUnsignedLong(value.asText()));
-            case "int" -> assertThat(reader.next("value").asInt()).isEqualTo(Long.parseLong(value.asText()));
+            case "uint" ->
+                assertThat(reader.next("value").asUint()).isEqualTo(Long.parseUnsignedLong(value.asString()));
+            case "int" -> assertThat(reader.next("value").asInt()).isEqualTo(Long.parseLong(value.asString()));
             case "bool" -> assertThat(reader.next("value").asBool()).isEqualTo(value.asBoolean());
-            case "string" -> assertThat(reader.next("value").asString()).isEqualTo(value.asText());
+            case "string" -> assertThat(reader.next("value").asString()).isEqualTo(value.asString());
             case "bytes" ->
-                assertThat(reader.next("value").asBytes()).asHexString().isEqualToIgnoringCase(value.asText());
+                assertThat(reader.next("value").asBytes()).asHexString().isEqualToIgnoringCase(value.asString());
             case "map" -> assertThat(FeatureCodec.read(reader.next("value"))).isEqualTo(vector.map("value"));
             case "stream" -> {
                 for (JsonNode map : value) {
@@ -85,7 +86,7 @@ class GobVectorsTest {
 
     private static Map<String, String> texts(JsonNode object) {
         Map<String, String> texts = new LinkedHashMap<>();
-        object.properties().forEach(e -> texts.put(e.getKey(), e.getValue().asText()));
+        object.properties().forEach(e -> texts.put(e.getKey(), e.getValue().asString()));
         return texts;
     }
 
@@ -93,9 +94,9 @@ class GobVectorsTest {
         slot.struct(fields -> {
             fields.field("A").unsigned(value.path("A").asLong());
             fields.field("B").integer(value.path("B").asLong());
-            fields.field("C").text(value.path("C").asText());
+            fields.field("C").text(value.path("C").asString());
             fields.field("D").bool(value.path("D").asBoolean());
-            fields.field("E").bytes(HexFormat.of().parseHex(value.path("E").asText()));
+            fields.field("E").bytes(HexFormat.of().parseHex(value.path("E").asString()));
             List<Long> uints =
                     Vector.stream(value.path("F")).map(JsonNode::asLong).toList();
             fields.field("F").slice(uints, GobSlot::unsigned);
@@ -151,7 +152,7 @@ class GobVectorsTest {
             } else if (node.isObject()) {
                 expected.put(e.getKey(), expectedStruct(node).toString());
             } else {
-                expected.put(e.getKey(), node.asText());
+                expected.put(e.getKey(), node.asString());
             }
         });
         return expected;

@@ -3,7 +3,6 @@ package io.fastdp.mesh.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.mesh.vectors.Vector;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Plays each side of each recorded handshake against the other side's octets. */
 class IntroductionVectorsTest {
@@ -58,8 +58,9 @@ class IntroductionVectorsTest {
     @MethodSource("completed")
     void ourOctetsAreThoseOfWeaveNet(Vector remote, Chunks chunks) throws ProtocolException {
         Vector same = Vector.named("handshake", counterpart(remote));
-        List<String> writes =
-                Vector.stream(same.inputs().get("writes")).map(JsonNode::asText).toList();
+        List<String> writes = Vector.stream(same.inputs().get("writes"))
+                .map(JsonNode::asString)
+                .toList();
         ConnectionEnd own = new ConnectionEnd(ownSettings(remote));
 
         own.receive(remote.octets(), chunks);
@@ -179,7 +180,7 @@ class IntroductionVectorsTest {
     }
 
     private static Stream<String> messages(Vector vector) {
-        return Vector.stream(vector.inputs().get("messages_after_intro")).map(JsonNode::asText);
+        return Vector.stream(vector.inputs().get("messages_after_intro")).map(JsonNode::asString);
     }
 
     private static ProtocolMessage decode(String hex) {

@@ -2,7 +2,6 @@ package io.fastdp.mesh.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.vectors.Vector;
 import io.fastdp.mesh.wire.MessageFramer.Sealing;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Replays recorded connections of Weave Net, from the raw octets of each TCP direction. */
 class LiveCaptureTest {
@@ -127,7 +127,7 @@ class LiveCaptureTest {
             }
             assertThat(encoded)
                     .isEqualTo(Vector.stream(stream.inputs().get("messages"))
-                            .map(JsonNode::asText)
+                            .map(JsonNode::asString)
                             .toList());
         }
     }

@@ -2,11 +2,6 @@ package io.fastdp.cni;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.InterfaceOptions;
@@ -39,6 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class CniPluginTest {
     /** Checks the plugin's output with a parser other than its own. */
@@ -68,7 +68,7 @@ class CniPluginTest {
     void supportedVersionsAreListed() {
         JsonNode answer = ok("CNI_COMMAND=VERSION", "");
 
-        assertThat(answer.path("cniVersion").asText()).isEqualTo("1.1.0");
+        assertThat(answer.path("cniVersion").asString()).isEqualTo("1.1.0");
         assertThat(answer.path("supportedVersions").toString())
                 .isEqualTo("[\"0.1.0\",\"0.2.0\",\"0.3.0\",\"0.3.1\",\"0.4.0\",\"1.0.0\",\"1.1.0\"]");
     }
@@ -95,7 +95,7 @@ class CniPluginTest {
         pods.allocates = false;
         assertThat(failed("CNI_COMMAND=STATUS PROGRAM=weave-ipam", config)
                         .path("msg")
-                        .asText())
+                        .asString())
                 .startsWith("IPAM cannot allocate addresses");
     }
 
@@ -122,7 +122,7 @@ class CniPluginTest {
         JsonNode error = failed("CNI_COMMAND=ADD CNI_CONTAINERID=c1 CNI_IFNAME=eth0 CNI_NETNS=/run/netns/none", CONFIG);
 
         assertThat(error.path("code").asInt()).isEqualTo(100);
-        assertThat(error.path("msg").asText()).isEqualTo("no kernel here");
+        assertThat(error.path("msg").asString()).isEqualTo("no kernel here");
         assertThat(pods.held).isEmpty();
     }
 
@@ -165,7 +165,7 @@ class CniPluginTest {
                 "CNI_COMMAND=ADD CNI_CONTAINERID=c1 CNI_IFNAME=eth0 CNI_NETNS=/run/netns/pod CNI_ARGS=" + arguments,
                 "{'cniVersion':'1.0.0','name':'w'," + config + "}");
 
-        assertThat(result.path("ips").path(0).path("address").asText()).isEqualTo(address);
+        assertThat(result.path("ips").path(0).path("address").asString()).isEqualTo(address);
         assertThat(pods.held.get("c1")).hasToString(address);
     }
 
@@ -185,7 +185,7 @@ class CniPluginTest {
                 "CNI_COMMAND=ADD CNI_CONTAINERID=c1 CNI_IFNAME=eth0 CNI_NETNS=/run/netns/pod",
                 "{'cniVersion':'1.0.0','name':'w','runtimeConfig':{'ips':[" + ips + "]}}");
 
-        assertThat(error.path("msg").asText()).isEqualTo(reason);
+        assertThat(error.path("msg").asString()).isEqualTo(reason);
         assertThat(pods.held).containsOnlyKeys("other");
     }
 
@@ -226,7 +226,7 @@ class CniPluginTest {
 
         JsonNode error = failed("CNI_COMMAND=ADD CNI_CONTAINERID=c1 CNI_IFNAME=eth0 CNI_NETNS=/run/netns/pod", CONFIG);
 
-        assertThat(error.path("msg").asText()).isEqualTo("network policies do not hold yet");
+        assertThat(error.path("msg").asString()).isEqualTo("network policies do not hold yet");
         assertThat(pods.links).isEmpty();
         assertThat(pods.held).containsOnlyKeys(AttachmentService.EXPOSED);
     }
@@ -258,7 +258,7 @@ class CniPluginTest {
                     CONFIG);
 
             assertThat(error.path("code").asInt()).isEqualTo(11);
-            assertThat(error.path("msg").asText()).isEqualTo("not done within 10 s");
+            assertThat(error.path("msg").asString()).isEqualTo("not done within 10 s");
             assertThat(pods.held).containsKey("c1");
         }
     }
@@ -271,7 +271,7 @@ class CniPluginTest {
                 failed("CNI_COMMAND=ADD CNI_CONTAINERID=c1 CNI_IFNAME=eth0 CNI_NETNS=/proc/self/ns/net", CONFIG);
 
         assertThat(error.path("code").asInt()).isEqualTo(11);
-        assertThat(error.path("msg").asText()).contains("shutting down");
+        assertThat(error.path("msg").asString()).contains("shutting down");
     }
 
     /** A runtime does not repeat a call that has succeeded. */
@@ -284,7 +284,7 @@ class CniPluginTest {
         pods.refusal = "";
         CniResponse again = answer(message("CNI_COMMAND=DEL CNI_CONTAINERID=c1 CNI_IFNAME=eth0", CONFIG));
 
-        assertThat(error.path("msg").asText())
+        assertThat(error.path("msg").asString())
                 .isEqualTo("unable to release the addresses of container c1: cannot write the journal: "
                         + "No space left on device");
         assertThat(again).isEqualTo(CniResponse.EMPTY);
@@ -369,7 +369,7 @@ class CniPluginTest {
                     .isEqualTo(CniResponse.EMPTY);
             assertThat(failed(call + " IPAM_STATUS=1 IPAM_RESULT={'code':50}", config)
                             .path("details")
-                            .asText())
+                            .asString())
                     .isEqualTo("exit 1: {'code':50}");
         }
     }
@@ -419,7 +419,7 @@ class CniPluginTest {
 
         JsonNode error = failed("CNI_COMMAND=GC", GC);
 
-        assertThat(error.path("msg").asText()).endsWith("no space");
+        assertThat(error.path("msg").asString()).endsWith("no space");
         assertThat(pods.links).isEmpty();
         assertThat(pods.refused).isEqualTo(2);
     }
@@ -451,7 +451,8 @@ class CniPluginTest {
         JsonNode error = failed(call, config);
 
         assertThat(error.path("code").asInt()).isEqualTo(code);
-        assertThat(error.path("msg").asText() + error.path("details").asText()).contains(text);
+        assertThat(error.path("msg").asString() + error.path("details").asString())
+                .contains(text);
     }
 
     @Test
@@ -504,7 +505,7 @@ class CniPluginTest {
     /** Every answer must be readable for a runtime. */
     @Test
     @Tag("slow")
-    void mutatedCallsGetAnAnswer() throws JsonProcessingException {
+    void mutatedCallsGetAnAnswer() throws JacksonException {
         SplittableRandom random = new SplittableRandom(5);
         String valid = new String(
                 message(
@@ -521,7 +522,7 @@ class CniPluginTest {
             if (answer.directive().equals("1")) {
                 JsonNode error = JSON.readTree(answer.text());
                 codes.merge(error.path("code").asInt(), 1, Integer::sum);
-                assertThat(error.path("msg").asText()).isNotEmpty().doesNotContain("internal error");
+                assertThat(error.path("msg").asString()).isNotEmpty().doesNotContain("internal error");
             } else {
                 assertThat(answer.directive()).matches("0|exec .*");
                 codes.merge(0, 1, Integer::sum);
@@ -640,7 +641,8 @@ class CniPluginTest {
     void aNetworkWithoutAddressesRefusesARequestedOne() {
         JsonNode error = failed("CNI_COMMAND=ADD CNI_ARGS=IP=10.32.0.7/12,10.32.0.8/12" + NET1, WITHOUT_ADDRESS);
 
-        assertThat(error.path("msg").asText()).startsWith("cannot assign [10.32.0.7/12, 10.32.0.8/12]: the ipam.type");
+        assertThat(error.path("msg").asString())
+                .startsWith("cannot assign [10.32.0.7/12, 10.32.0.8/12]: the ipam.type");
         assertThat(pods.links).isEmpty();
     }
 
@@ -700,7 +702,7 @@ class CniPluginTest {
         JsonNode ofArgument = failed("CNI_COMMAND=ADD CNI_ARGS=MAC=" + mac.replace("'", "") + call, CONFIG);
 
         assertThat(ofConfig.path("code").asInt()).isEqualTo(7);
-        assertThat(ofConfig.path("msg").asText()).startsWith("invalid mac in the configuration: ");
+        assertThat(ofConfig.path("msg").asString()).startsWith("invalid mac in the configuration: ");
         assertThat(ofArgument.path("code").asInt()).isEqualTo(4);
         assertThat(pods.held).isEmpty();
         assertThat(answer(message("CNI_COMMAND=DEL" + call, config))).isEqualTo(CniResponse.EMPTY);
@@ -719,7 +721,7 @@ class CniPluginTest {
         assertThat(answer.directive()).as(answer.text()).isEqualTo(order);
         try {
             return JSON.readTree(answer.text());
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new AssertionError(answer.text(), e);
         }
     }

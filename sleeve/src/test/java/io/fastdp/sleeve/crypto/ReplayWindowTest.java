@@ -2,12 +2,12 @@ package io.fastdp.sleeve.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.sleeve.vectors.SleeveVector;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class ReplayWindowTest {
     private final ReplayWindow window = new ReplayWindow();

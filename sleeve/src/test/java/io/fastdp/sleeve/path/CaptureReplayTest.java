@@ -2,7 +2,6 @@ package io.fastdp.sleeve.path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.sleeve.path.PathEffect.SendSpecial;
 import io.fastdp.sleeve.vectors.SleeveVector;
 import io.fastdp.sleeve.wire.SpecialFrame;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Replays captured connections with our path in place of one end: it gets the same packets, and must send the same ones
@@ -110,7 +110,7 @@ class CaptureReplayTest {
 
     private static Optional<SpecialFrame> special(SleeveVector packet) {
         JsonNode frame = packet.inputs().get("frames").get(0);
-        return frame.get("kind").asText().matches("(eth|ipv4).*")
+        return frame.get("kind").asString().matches("(eth|ipv4).*")
                 ? Optional.empty()
                 : Optional.of(SleeveVector.special(frame));
     }

@@ -2,8 +2,6 @@ package io.fastdp.sleeve.vectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.sleeve.crypto.PacketOpener;
 import io.fastdp.sleeve.crypto.PacketSealer;
@@ -21,6 +19,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * Tests that every sleeve packet of the vectors and captures is read, written again to the same octets, and rejected
@@ -105,7 +105,7 @@ class PacketVectorsTest {
 
     private boolean append(PacketWriter writer, SleeveVector packet, JsonNode frame) {
         long destination = SleeveVector.peer(frame.get("dst")).value();
-        if (frame.has("kind") && !frame.get("kind").asText().matches("(eth|ipv4).*")) {
+        if (frame.has("kind") && !frame.get("kind").asString().matches("(eth|ipv4).*")) {
             return writer.append(destination, SleeveVector.special(frame));
         }
         byte[] octets = frame.has("frame") ? SleeveVector.octets(frame.get("frame")) : plainFrame(packet, frame);
@@ -151,7 +151,7 @@ class PacketVectorsTest {
     }
 
     private static String connection(SleeveVector packet) {
-        return packet.inputs().get("session_key").asText() + packet.is("sender_is_dialler");
+        return packet.inputs().get("session_key").asString() + packet.is("sender_is_dialler");
     }
 
     private void assertOctets(SleeveVector packet, int end) throws NoSuchAlgorithmException {
@@ -188,7 +188,7 @@ class PacketVectorsTest {
 
     private void assertKind(JsonNode frame, PacketReader reader) {
         assertThat(reader.length()).isEqualTo(frame.get("length").asInt());
-        String kind = frame.get("kind").asText();
+        String kind = frame.get("kind").asString();
         assertThat(reader.isSpecial()).as(kind).isEqualTo(!kind.matches("(eth|ipv4).*"));
         if (reader.isSpecial()) {
             assertThat(SpecialFrame.read(buffer, reader.offset(), reader.length()))
@@ -201,7 +201,7 @@ class PacketVectorsTest {
         return frames == null
                 ? List.of(JsonNodeFactory.instance
                         .objectNode()
-                        .put("src", packet.inputs().get("sender").asText())
+                        .put("src", packet.inputs().get("sender").asString())
                         .put("dst", "a6:ff:e1:87:a0:d5")
                         .put("length", packet.inputs().get("frame_length").asInt())
                         .put("kind", "fragtest"))

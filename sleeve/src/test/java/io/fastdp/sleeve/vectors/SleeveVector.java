@@ -1,7 +1,5 @@
 package io.fastdp.sleeve.vectors;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.SessionKey;
 import io.fastdp.sleeve.wire.SpecialFrame;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** One entry of a vector file: octets and the values that they encode. */
 public record SleeveVector(String name, JsonNode inputs, String hex) {
@@ -27,9 +27,9 @@ public record SleeveVector(String name, JsonNode inputs, String hex) {
             }
             return stream(JSON.readTree(in))
                     .map(node -> new SleeveVector(
-                            node.get("name").asText(),
+                            node.get("name").asString(),
                             node.get("inputs"),
-                            node.get("hex").asText()))
+                            node.get("hex").asString()))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -49,7 +49,7 @@ public record SleeveVector(String name, JsonNode inputs, String hex) {
     }
 
     public static byte[] octets(JsonNode hex) {
-        return HexFormat.of().parseHex(hex.asText());
+        return HexFormat.of().parseHex(hex.asString());
     }
 
     public boolean is(String input) {
@@ -62,12 +62,12 @@ public record SleeveVector(String name, JsonNode inputs, String hex) {
 
     /** A name, with or without colons. */
     public static PeerName peer(JsonNode name) {
-        return PeerName.of(Long.parseLong(name.asText().replace(":", ""), 16));
+        return PeerName.of(Long.parseLong(name.asString().replace(":", ""), 16));
     }
 
     /** A frame from router to router as described in a capture. */
     public static SpecialFrame special(JsonNode frame) {
-        String[] kind = frame.get("kind").asText().split(" ", -1);
+        String[] kind = frame.get("kind").asString().split(" ", -1);
         return switch (kind[0]) {
             case "heartbeat" -> SpecialFrame.heartbeat(Long.parseUnsignedLong(kind[1], 16));
             case "fragtest" -> SpecialFrame.FRAGMENTATION_TEST;

@@ -1,7 +1,5 @@
 package io.fastdp.tests.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Formats the results of a benchmark run as a table sorted by subject, and as a JSON list. */
 final class FigureTable {
@@ -95,7 +95,7 @@ final class FigureTable {
     }
 
     private static String text(JsonNode figure, String field) {
-        return figure.path(field).asText();
+        return figure.path(field).asString();
     }
 
     private long count(boolean met) {

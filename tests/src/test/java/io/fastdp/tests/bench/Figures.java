@@ -1,13 +1,13 @@
 package io.fastdp.tests.bench;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.tests.lab.Environment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Records benchmark results. Each is a line of JSON in the results directory, which {@link FigureTable} reads. */
 public final class Figures {

@@ -71,7 +71,10 @@ class LauncherTest {
     void anOlderJavaIsRefusedByName() throws Exception {
         Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"21.0.8\"\n");
 
-        assertThat(run(SCRIPT, 1, "status")).singleElement().asString().contains("is Java 21.0.8", "Java 25 or later");
+        assertThat(run(SCRIPT, 1, "status"))
+                .singleElement()
+                .asString()
+                .contains("is Java 21.0.8; ", "Java 25 or later");
     }
 
     /** A host's settings may still name the Java that an earlier package has used. */

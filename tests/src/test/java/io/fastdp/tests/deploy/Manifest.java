@@ -1,13 +1,5 @@
 package io.fastdp.tests.deploy;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.Container;
@@ -26,6 +18,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Kubernetes objects, parsed with the API server's strict validation: an unknown field is an error. */
 public record Manifest(List<HasMetadata> objects) {
@@ -80,7 +81,7 @@ public record Manifest(List<HasMetadata> objects) {
         private static final long serialVersionUID = 1;
 
         @Override
-        public Boolean hasAnySetter(Annotated field) {
+        public Boolean hasAnySetter(MapperConfig<?> config, Annotated field) {
             return false;
         }
     }
@@ -111,8 +112,8 @@ public record Manifest(List<HasMetadata> objects) {
                 YAML.readerFor(JsonNode.class).readValues(yaml)) {
             while (documents.hasNext()) {
                 JsonNode document = documents.next();
-                String kind = document.path("apiVersion").asText() + "/"
-                        + document.path("kind").asText();
+                String kind = document.path("apiVersion").asString() + "/"
+                        + document.path("kind").asString();
                 Class<? extends HasMetadata> type = KINDS.get(kind);
                 if (type == null) {
                     throw new IOException("no object of ours: " + kind);

@@ -3,8 +3,6 @@ package io.fastdp.tests.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -31,6 +29,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 class ManifestTest {
 
@@ -175,10 +175,10 @@ class ManifestTest {
         assertThat(Manifest.ours().agent().getImage()).isEqualTo(image);
         assertThat(Manifest.YAML
                         .readTree(Manifest.DEPLOY.resolve("remove.yaml").toFile())
-                        .findValuesAsText("image"))
+                        .findValuesAsString("image"))
                 .containsExactly(image, image);
-        assertThat(chart.path("version").asText()).isEqualTo(version());
-        assertThat(chart.path("appVersion").asText()).isEqualTo(version());
+        assertThat(chart.path("version").asString()).isEqualTo(version());
+        assertThat(chart.path("appVersion").asString()).isEqualTo(version());
     }
 
     @Test
@@ -239,7 +239,9 @@ class ManifestTest {
         assertThat(kustomization.properties())
                 .extracting(Map.Entry::getKey)
                 .containsExactlyInAnyOrder("apiVersion", "kind", "resources");
-        assertThat(kustomization.path("resources")).extracting(JsonNode::asText).containsExactly("fastdp.yaml");
+        assertThat(kustomization.path("resources"))
+                .extracting(JsonNode::asString)
+                .containsExactly("fastdp.yaml");
     }
 
     private static String version() throws IOException {

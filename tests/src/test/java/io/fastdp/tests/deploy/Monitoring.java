@@ -1,8 +1,5 @@
 package io.fastdp.tests.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * The Prometheus alert rules and the Grafana dashboard in {@code deploy/}.
@@ -32,10 +32,10 @@ public record Monitoring(JsonNode alerts, JsonNode dashboard) {
     }
 
     List<String> queries() {
-        List<String> queries = new ArrayList<>(alerts.findValuesAsText("expr"));
+        List<String> queries = new ArrayList<>(alerts.findValuesAsString("expr"));
         // As Grafana fills them in.
         dashboard
-                .findValuesAsText("expr")
+                .findValuesAsString("expr")
                 .forEach(query ->
                         queries.add(query.replace("$__rate_interval", "5m").replace("$instance", ".*")));
         return queries;

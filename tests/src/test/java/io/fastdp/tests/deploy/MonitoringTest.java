@@ -3,9 +3,6 @@ package io.fastdp.tests.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.marcnuri.helm.Helm;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fastdp.netlink.KernelAccess;
@@ -19,6 +16,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Checks the alert rules and the dashboard's queries with promtool. */
 @Tag("slow")
@@ -42,7 +42,7 @@ class MonitoringTest {
         promtool("check", "rules", "alerts.yaml");
         promtool("test", "rules", "alerts-test.yaml");
 
-        assertThat(monitoring.alerts().findValuesAsText("alert"))
+        assertThat(monitoring.alerts().findValuesAsString("alert"))
                 .isNotEmpty()
                 .allSatisfy(alert ->
                         assertThat(folder.resolve("alerts-test.yaml")).content().contains('"' + alert + '"'));
@@ -77,31 +77,31 @@ class MonitoringTest {
                 .<JsonNode>readValues(rendered)
                 .readAll();
         assertThat(objects)
-                .filteredOn(object -> object.path("apiVersion").asText().startsWith("monitoring.coreos.com/"))
+                .filteredOn(object -> object.path("apiVersion").asString().startsWith("monitoring.coreos.com/"))
                 .hasSize(2)
                 .allSatisfy(object -> assertThat(object.at("/metadata/labels"))
                         .isEqualTo(
                                 new ObjectMapper().valueToTree(Map.of("name", "weave-net", "release", "prometheus"))));
         assertThat(objects)
-                .filteredOn(object -> object.path("kind").asText().equals("PodMonitor"))
+                .filteredOn(object -> object.path("kind").asString().equals("PodMonitor"))
                 .singleElement()
                 .satisfies(monitor -> {
-                    assertThat(monitor.at("/spec/selector/matchLabels/name").asText())
+                    assertThat(monitor.at("/spec/selector/matchLabels/name").asString())
                             .isEqualTo("weave-net");
                     assertThat(Manifest.ours().agent().getPorts())
                             .extracting(ContainerPort::getName)
                             .containsExactly(monitor.at("/spec/podMetricsEndpoints/0/port")
-                                    .asText());
+                                    .asString());
                 });
         assertThat(objects)
-                .filteredOn(object -> object.path("kind").asText().equals("PrometheusRule"))
+                .filteredOn(object -> object.path("kind").asString().equals("PrometheusRule"))
                 .singleElement()
                 .satisfies(rule -> assertThat(rule.path("spec")).isEqualTo(monitoring.alerts()));
         assertThat(objects)
-                .filteredOn(object -> object.path("kind").asText().equals("ConfigMap"))
+                .filteredOn(object -> object.path("kind").asString().equals("ConfigMap"))
                 .singleElement()
                 .satisfies(map -> assertThat(new ObjectMapper()
-                                .readTree(map.at("/data/fastdp.json").asText()))
+                                .readTree(map.at("/data/fastdp.json").asString()))
                         .isEqualTo(monitoring.dashboard()));
     }
 

@@ -6,7 +6,9 @@ import com.google.common.base.Stopwatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs {@code fastdp doctor} on healthy nodes, and asserts that it reports nothing but high load. */
@@ -31,6 +33,16 @@ public final class DoctorRuns {
         String others = found.replaceAll("(?m)^warning: .*" + LOAD + ".*(?:\\R {4}.*)*\\R?", "");
         boolean onlyLoad = !others.equals(found) && (others.isEmpty() || others.startsWith("note: "));
         return onlyLoad ? HEALTHY + "\n" + others : others;
+    }
+
+    /** Repeats the doctor until it prints a note. It has none if an overloaded agent does not send its report in time. */
+    public static String findingsWithNotes(Supplier<CommandResult> doctor) {
+        AtomicReference<CommandResult> last = new AtomicReference<>();
+        Await.until("a note", Lab.COMMAND_LIMIT, last::toString, () -> {
+            last.set(doctor.get());
+            return last.get().output().contains("note: ");
+        });
+        return findings(last.get());
     }
 
     /** Returns the first line of each finding that is neither a note nor about high load. */

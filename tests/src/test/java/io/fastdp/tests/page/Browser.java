@@ -1,8 +1,5 @@
 package io.fastdp.tests.page;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.netlink.KernelAccess;
 import java.io.IOException;
 import java.net.URI;
@@ -26,6 +23,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A headless Chromium with one page, driven through the DevTools protocol on loopback. Not thread-safe. */
 public final class Browser implements AutoCloseable {
@@ -66,7 +67,7 @@ public final class Browser implements AutoCloseable {
                 } else {
                     asked.complete(read);
                 }
-            } catch (IOException e) {
+            } catch (JacksonException e) {
                 throw new AssertionError(message, e);
             }
         }
@@ -109,10 +110,10 @@ public final class Browser implements AutoCloseable {
         Browser browser = new Browser();
         String target = browser.call("Target.createTarget", Map.of("url", "about:blank"))
                 .path("targetId")
-                .asText();
+                .asString();
         browser.session = browser.call("Target.attachToTarget", Map.of("targetId", target, "flatten", true))
                 .path("sessionId")
-                .asText();
+                .asString();
         for (String domain : List.of("Page", "Network", "Runtime", "Log")) {
             browser.call(domain + ".enable", Map.of());
         }
@@ -227,7 +228,7 @@ public final class Browser implements AutoCloseable {
     List<JsonNode> events(String... methods) {
         List<String> wanted = List.of(methods);
         return wire.events.stream()
-                .filter(event -> wanted.contains(event.path("method").asText()))
+                .filter(event -> wanted.contains(event.path("method").asString()))
                 .map(event -> event.path("params"))
                 .toList();
     }
@@ -236,7 +237,7 @@ public final class Browser implements AutoCloseable {
     byte[] picture() {
         String data = call("Page.captureScreenshot", Map.of("format", "webp", "quality", 80))
                 .path("data")
-                .asText();
+                .asString();
         return Base64.getDecoder().decode(data);
     }
 

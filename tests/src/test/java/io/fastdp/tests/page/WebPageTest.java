@@ -3,7 +3,6 @@ package io.fastdp.tests.page;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the agent's web page, including its accessibility, in a real browser. */
 @Tag("slow")
@@ -63,7 +63,7 @@ class WebPageTest {
                         .asInt())
                 .isEqualTo(4);
         assertThat(browser.events("Network.requestWillBeSent"))
-                .extracting(request -> URI.create(request.at("/request/url").asText()))
+                .extracting(request -> URI.create(request.at("/request/url").asString()))
                 .allMatch(url ->
                         !"http".equals(url.getScheme()) || url.getAuthority().startsWith("127.0.0.1:"))
                 .allMatch(url -> List.of("http", "data", "about").contains(url.getScheme()));
@@ -100,7 +100,7 @@ class WebPageTest {
         browser.await(DIAGNOSED);
 
         assertThat(browser.evaluate("getComputedStyle(document.documentElement).backgroundColor")
-                        .asText())
+                        .asString())
                 .isEqualTo("rgb(21, 24, 27)");
         assertThat(browser.evaluate("document.querySelector('#nodes td.number').getBoundingClientRect().right")
                         .asInt())
@@ -113,7 +113,7 @@ class WebPageTest {
         browser.open(cluster.address());
         browser.await(DIAGNOSED);
         String now =
-                browser.evaluate("document.querySelector('#plots').innerText").asText();
+                browser.evaluate("document.querySelector('#plots').innerText").asString();
         JsonNode plot = browser.evaluate(
                 "(({x, y, width, height}) => [x + width / 2, y + height / 2])(document.querySelector('.u-over').getBoundingClientRect())");
 
@@ -129,7 +129,7 @@ class WebPageTest {
 
         browser.await("/^At \\d\\d:\\d\\d$/.test(document.getElementById('hour').textContent)");
         assertThat(browser.evaluate("document.querySelector('#plots').innerText")
-                        .asText())
+                        .asString())
                 .isNotEqualTo(now);
     }
 
@@ -146,9 +146,9 @@ class WebPageTest {
 
             assertThat(browser.evaluate(
                             "[...document.querySelectorAll('#nodes th bdi')].map(each => each.textContent)"))
-                    .extracting(JsonNode::asText)
+                    .extracting(JsonNode::asString)
                     .containsExactlyInAnyOrder(names.get(0), names.get(1), names.get(2), names.get(3), "?neddih??[31m");
-            assertThat(browser.evaluate("typeof window.owned").asText()).isEqualTo("undefined");
+            assertThat(browser.evaluate("typeof window.owned").asString()).isEqualTo("undefined");
             assertThat(browser.evaluate("document.querySelectorAll('img, body script').length")
                             .asInt())
                     .isEqualTo(3);
@@ -162,10 +162,10 @@ class WebPageTest {
             browser.open(snooping.address());
 
             assertThat(browser.evaluate("document.querySelector('#plots').innerText")
-                            .asText())
+                            .asString())
                     .containsPattern("Multicast to other nodes\\s+[\\d.]+ Mbit/s sent\\s+[\\d.]+ Mbit/s suppressed");
             assertThat(browser.evaluate("document.getElementById('multicast').parentElement.innerText")
-                            .asText())
+                            .asString())
                     .contains(
                             "1 group, by 2 subscribers",
                             "108 GB, 92% of all copies",
@@ -180,7 +180,7 @@ class WebPageTest {
             browser.open(isolated.address());
 
             assertThat(browser.evaluate("document.getElementById('isolation').parentElement.innerText")
-                            .asText())
+                            .asString())
                     .contains("10.32.1.0/24", "<b>web", "db: not isolated");
         }
     }
@@ -192,7 +192,7 @@ class WebPageTest {
             browser.open(docker.address());
 
             assertThat(browser.evaluate("document.getElementById('networks').innerText")
-                            .asText())
+                            .asString())
                     .containsSubsequence(
                             "all 10.32.0.0/12, 1 container",
                             "backup\tworker-3",
@@ -201,7 +201,7 @@ class WebPageTest {
                             "db, shop-db-1\tworker-2")
                     .doesNotContain("removed");
             assertThat(browser.evaluate("document.getElementById('nodes').innerText")
-                            .asText())
+                            .asString())
                     .containsOnlyOnce("no ESP");
             assertThat(complaints()).isEmpty();
         }
@@ -218,10 +218,10 @@ class WebPageTest {
             assertThat(browser.evaluate("""
                                     [...document.querySelectorAll('#findings > *')]
                                         .filter(each => each.getBoundingClientRect().bottom <= innerHeight)
-                                        .map(each => each.innerText).join()""").asText())
+                                        .map(each => each.innerText).join()""").asString())
                     .contains("worker-150: cannot save addresses", "10.0.0.88:6783 refuses connections");
             assertThat(browser.evaluate("document.querySelector('#nodes table').innerText")
-                            .asText())
+                            .asString())
                     .containsPattern("(?s)<i>dead.*?Absent.*?down or cut off")
                     .containsPattern("(?s)worker-150.*?no space left on device\\s+0.8.0\\s+37")
                     .doesNotContain("worker-151");
@@ -235,7 +235,7 @@ class WebPageTest {
         try (ClusterOnPage.Served nat = ClusterOnPage.of(70).withNatTraversal().serve()) {
             browser.open(nat.address());
 
-            assertThat(browser.evaluate("document.body.textContent").asText())
+            assertThat(browser.evaluate("document.body.textContent").asString())
                     .contains("Through WireGuard to 10.0.0.2:6783", "NAT traversalon; 1 node through WireGuard")
                     .containsPattern("Relayed by worker-2.*No WireGuard tunnel: .* as symmetric NAT does");
         }
@@ -251,7 +251,7 @@ class WebPageTest {
         for (int i = 0; i < 5; i++) {
             browser.press("Tab", '\t');
             reached.add(browser.evaluate("document.activeElement.id || document.activeElement.textContent")
-                    .asText());
+                    .asString());
         }
         browser.press("Enter", '\r');
 
@@ -271,7 +271,7 @@ class WebPageTest {
         ClusterOnPage.Served mortal = ClusterOnPage.of(3).serve();
         browser.open(mortal.address());
         String last = browser.evaluate("document.getElementById('updated').textContent")
-                .asText()
+                .asString()
                 .replace("As of ", "");
 
         mortal.close();
@@ -279,7 +279,7 @@ class WebPageTest {
 
         browser.await("document.getElementById('lost').textContent.includes('not answered since')");
         assertThat(browser.evaluate("document.getElementById('lost').textContent")
-                        .asText())
+                        .asString())
                 .contains(last);
     }
 
@@ -289,7 +289,7 @@ class WebPageTest {
         browser.await(DIAGNOSED);
 
         assertThat(browser.evaluate("[...document.querySelectorAll('.todo code')].map(each => each.textContent)"))
-                .extracting(JsonNode::asText)
+                .extracting(JsonNode::asString)
                 .containsExactly("fastdp doctor");
     }
 
@@ -299,7 +299,7 @@ class WebPageTest {
 
         assertThat(browser.evaluate(
                                 "document.getElementById('policies').parentElement.remove(); document.body.innerText")
-                        .asText())
+                        .asString())
                 .contains("Container MTU")
                 .doesNotContainIgnoringCase("pod");
     }

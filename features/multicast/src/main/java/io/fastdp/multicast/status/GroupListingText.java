@@ -155,8 +155,7 @@ public final class GroupListingText {
         for (Entry alias : shown) {
             List<String> nodes = new ArrayList<>(alias.localCount() > 0 ? List.of(THIS_NODE) : List.of());
             nodes.addAll(labels(alias.nodes()));
-            lines.add("  " + alias.group() + ": "
-                    + joined(all ? Collections.unmodifiableList(nodes) : fitting(nodes), nodes.size()));
+            lines.add("  " + alias.group() + ": " + joined(all ? nodes : fitting(nodes), nodes.size()));
         }
         if (shown.size() < aliases.size()) {
             lines.add("  ... and " + Plural.of(aliases.size() - shown.size(), "more group") + "; --all lists them.");

@@ -4,7 +4,6 @@ import static io.fastdp.feature.Metrics.by;
 import static io.fastdp.feature.Metrics.counter;
 import static io.fastdp.feature.Metrics.gauge;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fastdp.base.json.Json;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.enforcement.PolicyStatus;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Formats the status of network policies for Prometheus and for the web page. Pure. */
 final class PolicyPages {

@@ -1,9 +1,5 @@
 package io.fastdp.policy.manifest;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.base.Suppliers;
@@ -19,6 +15,10 @@ import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.scanner.ScannerImpl;
 import org.yaml.snakeyaml.tokens.Token;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 
 /** Parses a Kubernetes manifest in YAML or JSON into its documents, as kubectl does. Not thread-safe. */
 final class ManifestParser {
@@ -109,7 +109,7 @@ final class ManifestParser {
         }
         try {
             return json(text, firstLine);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             return yaml(text, firstLine);
         }
     }
@@ -149,11 +149,11 @@ final class ManifestParser {
         return new String(result);
     }
 
-    private static List<Document> json(String text, int firstLine) throws IOException {
+    private static List<Document> json(String text, int firstLine) {
         List<Document> documents = new ArrayList<>();
         try (MappingIterator<Object> values = JSON.get().readValues(text)) {
             while (values.hasNextValue()) {
-                int line = firstLine - 1 + values.getCurrentLocation().getLineNr();
+                int line = firstLine - 1 + values.currentLocation().getLineNr();
                 documents.add(new Document(line, values.nextValue()));
             }
         }

@@ -1,10 +1,7 @@
 package io.fastdp.kubernetes.objects;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonSyntaxException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,16 +10,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Builds the maps and lists of {@link Json} from a parser's tokens, one at a time, so it also works with a non-blocking
  * parser. Unwanted fields are skipped and take no memory. Not thread-safe.
  */
 public final class JsonTreeBuilder {
-    public static final JsonFactory FACTORY = new JsonFactoryBuilder()
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .streamReadConstraints(Json.LIMITS)
-            .build();
+    public static final JsonFactory FACTORY =
+            JsonFactory.builder().streamReadConstraints(Json.LIMITS).build();
 
     /** The usual number of wanted fields of an object. */
     private static final int INITIAL_CAPACITY = 4;
@@ -49,12 +49,14 @@ public final class JsonTreeBuilder {
 
     /** Parses a whole object. */
     public static Map<String, Object> read(byte[] text, JsonFieldFilter wanted) throws IOException {
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             JsonTreeBuilder built = new JsonTreeBuilder(wanted);
             do {
                 parser.nextToken(); // throws at the end of the input if a container is open
             } while (!built.add(parser));
             return built.take();
+        } catch (JacksonException e) {
+            throw new JsonSyntaxException(e);
         }
     }
 
@@ -63,6 +65,7 @@ public final class JsonTreeBuilder {
      *
      * @return whether the token completes the object; the next token then starts another one
      * @throws IOException if the first token does not start an object
+     * @throws JacksonException if the token's text is malformed
      */
     public boolean add(JsonParser parser) throws IOException {
         JsonToken token = parser.currentToken();
@@ -71,7 +74,7 @@ public final class JsonTreeBuilder {
             skipDepth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
         } else if (level == null) {
             begin(token);
-        } else if (token == JsonToken.FIELD_NAME) {
+        } else if (token == JsonToken.PROPERTY_NAME) {
             field = parser.currentName();
             below = level.wanted().below(field);
         } else if (token.isStructEnd()) {
@@ -90,7 +93,7 @@ public final class JsonTreeBuilder {
         open.push(new Level(object, wanted));
     }
 
-    private void value(JsonParser parser, JsonToken token, Level level) throws IOException {
+    private void value(JsonParser parser, JsonToken token, Level level) {
         JsonFieldFilter tree = level.container() instanceof Map ? below : level.wanted();
         if (tree == null) {
             skipDepth = token.isStructStart() ? 1 : 0;
@@ -99,7 +102,7 @@ public final class JsonTreeBuilder {
         Object value = switch (token) {
             case START_OBJECT -> new LinkedHashMap<String, Object>(INITIAL_CAPACITY);
             case START_ARRAY -> new ArrayList<>(1);
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> parser.getString();
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValueExact();
             default -> Json.NULL;

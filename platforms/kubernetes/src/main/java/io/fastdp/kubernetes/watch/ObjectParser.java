@@ -1,13 +1,15 @@
 package io.fastdp.kubernetes.watch;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.async.ByteArrayFeeder;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.kubernetes.objects.JsonFieldFilter;
 import io.fastdp.kubernetes.objects.JsonTreeBuilder;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.async.ByteArrayFeeder;
 
 /**
  * An incremental JSON parser for the objects of a Kubernetes list or watch, which keeps only selected fields. The
@@ -57,11 +59,11 @@ final class ObjectParser {
         length += more;
         try {
             JsonParser present = parser();
-            ((ByteArrayFeeder) present.getNonBlockingInputFeeder()).feedInput(octets, from, from + more);
+            ((ByteArrayFeeder) present.nonBlockingInputFeeder()).feedInput(octets, from, from + more);
             while (present.nextToken() != JsonToken.NOT_AVAILABLE) {
                 isComplete = object.add(present);
             }
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             fault = "it is malformed: "
                     + String.valueOf(e.getMessage()).lines().findFirst().orElse("");
         }
@@ -83,10 +85,10 @@ final class ObjectParser {
         read(octets, from, count);
     }
 
-    private JsonParser parser() throws IOException {
+    private JsonParser parser() {
         JsonParser present = parser;
         if (present == null) {
-            present = JsonTreeBuilder.FACTORY.createNonBlockingByteArrayParser();
+            present = JsonTreeBuilder.FACTORY.createNonBlockingByteArrayParser(ObjectReadContext.empty());
             parser = present;
         }
         return present;

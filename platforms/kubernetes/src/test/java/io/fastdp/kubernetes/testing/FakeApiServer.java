@@ -438,6 +438,8 @@ public final class FakeApiServer implements Closeable {
         String resource = paths.getOrDefault(exchange.getRequestURI().getPath(), "");
         exchange.sendResponseHeaders(200, 0);
         OutputStream out = exchange.getResponseBody();
+        // The API server sends a watch's headers at once, but the JDK's server would wait for the first event.
+        out.flush();
         int left = octets;
         Optional<List<FakeObjects.Change>> missed = objects.since(resource, version);
         Watch watch = new Watch(resource);
@@ -487,6 +489,7 @@ public final class FakeApiServer implements Closeable {
         byte[] text = Json.write(object);
         exchange.sendResponseHeaders(status, text.length);
         exchange.getResponseBody().write(text, 0, Math.min(text.length, most));
+        exchange.getResponseBody().flush();
         exchange.close();
     }
 

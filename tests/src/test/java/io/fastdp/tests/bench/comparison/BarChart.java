@@ -1,12 +1,12 @@
 package io.fastdp.tests.bench.comparison;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Draws panels of horizontal bars as SVG. Each panel has its own scale, which starts at zero. The chart brings its own

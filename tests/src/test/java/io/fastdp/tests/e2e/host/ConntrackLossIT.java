@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
@@ -18,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Network policies still hold for connections whose conntrack entries are lost, and TCP resets have valid sequence

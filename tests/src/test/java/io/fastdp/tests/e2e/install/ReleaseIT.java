@@ -2,9 +2,6 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.marcnuri.helm.Helm;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
@@ -23,6 +20,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * Checks the files of {@code scripts/release}, and releases the same commit a second time: from a source archive, in
@@ -79,10 +79,10 @@ class ReleaseIT {
             JsonNode bill = JSON.readTree(Releases.trial("fastdp-VERSION-image-" + architecture + ".cdx.json")
                     .toFile());
 
-            assertThat(bill.at("/metadata/component/version").asText()).isEqualTo(version);
-            assertThat(bill.path("components").findValuesAsText("name"))
+            assertThat(bill.at("/metadata/component/version").asString()).isEqualTo(version);
+            assertThat(bill.path("components").findValuesAsString("name"))
                     .contains("libc6", "iptables", "openjdk", "guava");
-            assertThat(bill.findValuesAsText("purl"))
+            assertThat(bill.findValuesAsString("purl"))
                     .anyMatch(purl -> purl.matches("pkg:deb/debian/libc6@.*\\?arch=" + architecture));
         }
     }
@@ -139,13 +139,14 @@ class ReleaseIT {
         assertThat(shell("tar -tzf " + blob(manifest.path("layers").path(last))).lines())
                 .allMatch(file -> file.matches("opt/fastdp/lib/(classes\\.list|fastdp-\\d+\\.jsa)"));
         JsonNode config = JSON.readTree(blob(manifest.path("config")).toFile());
-        assertThat(config.path("architecture").asText()).isEqualTo(architecture);
+        assertThat(config.path("architecture").asString()).isEqualTo(architecture);
         ((ArrayNode) config.at("/rootfs/diff_ids")).remove(last);
         return config;
     }
 
     private Path blob(JsonNode descriptor) {
-        return folder.resolve("one").resolve(descriptor.path("digest").asText().replace("sha256:", ""));
+        return folder.resolve("one")
+                .resolve(descriptor.path("digest").asString().replace("sha256:", ""));
     }
 
     private void startRegistry() throws IOException {

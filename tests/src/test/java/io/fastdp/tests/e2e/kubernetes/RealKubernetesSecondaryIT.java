@@ -2,8 +2,6 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
@@ -21,6 +19,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests {@code deploy/secondary.yaml} on a real Kubernetes cluster whose primary network is the standard plugin
@@ -174,7 +174,7 @@ class RealKubernetesSecondaryIT {
                 """.formatted(pod.address(), pod, config));
         JsonNode address = new ObjectMapper().readTree(result).at("/ips/0");
         assertThat(address.has("gateway")).as(result).isFalse();
-        return TestPod.existing(lab, pod.toString(), address.path("address").asText());
+        return TestPod.existing(lab, pod.toString(), address.path("address").asString());
     }
 
     /** The steps of the manual. */

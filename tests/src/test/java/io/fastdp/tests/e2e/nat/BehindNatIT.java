@@ -53,7 +53,7 @@ class BehindNatIT {
                     cluster::describe,
                     capture::hasCleartext);
             cluster.awaitLine(1, 2, "sleeve .* reason=NAT between the nodes does not pass VXLAN");
-            assertThat(DoctorRuns.findings(cluster.doctor(1)))
+            assertThat(DoctorRuns.findingsWithNotes(() -> cluster.doctor(1)))
                     .startsWith(DoctorRuns.HEALTHY)
                     .contains("note: because of NAT, traffic to other nodes uses sleeve")
                     .contains("set a password, start the agents with --nat-traversal");

@@ -2,8 +2,6 @@ package io.fastdp.tests.e2e.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.testing.SimulatedCluster;
 import io.fastdp.tests.lab.Environment;
@@ -25,6 +23,8 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Checks all cases of the policy truth tables with real packets through nftables, bridges and conntrack, between two
@@ -51,7 +51,7 @@ class PolicyTruthTableIT {
     record Case(JsonNode json) {
         @Override
         public String toString() {
-            return json.get("id").asText();
+            return json.get("id").asString();
         }
     }
 
@@ -64,7 +64,7 @@ class PolicyTruthTableIT {
     void packetsArriveAsTheTruthTableSays(Case given) throws IOException {
         Environment.requireRoot();
         try (AgentlessPolicyCluster site = new AgentlessPolicyCluster(
-                map(VECTORS.get("worlds").get(given.json().get("world").asText())))) {
+                map(VECTORS.get("worlds").get(given.json().get("world").asString())))) {
             List<String> wrong = new ArrayList<>();
 
             for (JsonNode step : given.json().get("steps")) {
@@ -149,9 +149,9 @@ class PolicyTruthTableIT {
                     String name = probe.getKey();
                     int slash = name.indexOf('/');
                     String protocol = name.substring(0, slash);
-                    for (int i = 0; i < row.getValue().asText().length(); i++) {
-                        char expected = row.getValue().asText().charAt(i);
-                        String destination = step.get("endpoints").get(i).asText();
+                    for (int i = 0; i < row.getValue().asString().length(); i++) {
+                        char expected = row.getValue().asString().charAt(i);
+                        String destination = step.get("endpoints").get(i).asString();
                         if (expected == 'A' || expected == 'D') {
                             probes.add(new ConnectionProbe(
                                     row.getKey(),

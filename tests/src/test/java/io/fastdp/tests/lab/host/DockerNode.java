@@ -207,7 +207,8 @@ public final class DockerNode {
     }
 
     private String[] inside(String... command) {
-        String path = "PATH=" + installation.resolve("bin") + ":/usr/sbin:/usr/bin:" + System.getenv("PATH");
+        String path = "PATH=" + installation.resolve("bin") + ":" + Path.of(System.getProperty("java.home"), "bin")
+                + ":/usr/sbin:/usr/bin:" + System.getenv("PATH");
         String[] enter = {
             "nsenter",
             "--target",

@@ -2,8 +2,6 @@ package io.fastdp.tests.lab.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -16,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Unpacks the image from {@code scripts/image} as a container engine would, and verifies its digests. */
 public final class OciImage {
@@ -58,13 +58,13 @@ public final class OciImage {
     /** As {@code NAME=value}. */
     List<String> environment() {
         List<String> all = new ArrayList<>();
-        config.path("config").path("Env").forEach(variable -> all.add(variable.asText()));
+        config.path("config").path("Env").forEach(variable -> all.add(variable.asString()));
         return all;
     }
 
     /** The file of a descriptor, if it is what the descriptor says. */
     private Path blob(JsonNode descriptor) {
-        String digest = descriptor.path("digest").asText().replace("sha256:", "");
+        String digest = descriptor.path("digest").asString().replace("sha256:", "");
         Path file = layout.resolve("blobs/sha256").resolve(digest);
         try {
             assertThat(Files.size(file)).isEqualTo(descriptor.path("size").asLong());

@@ -1,8 +1,5 @@
 package io.fastdp.tests.lab.kubernetes;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
 import io.fabric8.kubernetes.api.model.SecurityContext;
@@ -23,6 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A container of the manifest's pod, run by runc with the settings that a kubelet would use. */
 public final class RuncContainer implements Closeable {
@@ -80,7 +80,7 @@ public final class RuncContainer implements Closeable {
         linux.put("rootfsPropagation", "rslave");
         linux.put("cgroupsPath", "/" + Environment.controlGroup() + "-" + id);
         linux.withArray("/namespaces").forEach(namespace -> {
-            if (namespace.path("type").asText().equals("network")) {
+            if (namespace.path("type").asString().equals("network")) {
                 ((ObjectNode) namespace).put("path", node.namespace().toString());
             }
         });

@@ -2,17 +2,15 @@ package io.fastdp.tests.lab.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A token bucket filter (the qdisc {@code tbf}) on a node, as the CNI plugin {@code bandwidth} creates it.
@@ -59,13 +57,9 @@ public record TokenBucket(Node node, String devicePrefix) {
     private JsonNode qdisc() {
         String all = node.run("tc", "-s", "-j", "qdisc", "show").orFail().output();
         List<JsonNode> found = new ArrayList<>();
-        try {
-            new ObjectMapper().readTree(all).forEach(found::add);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        found.removeIf(qdisc -> !qdisc.path("kind").asText().equals("tbf")
-                || !qdisc.path("dev").asText().startsWith(devicePrefix));
+        new ObjectMapper().readTree(all).forEach(found::add);
+        found.removeIf(qdisc -> !qdisc.path("kind").asString().equals("tbf")
+                || !qdisc.path("dev").asString().startsWith(devicePrefix));
         assertThat(found).as(all).hasSize(1);
         return found.get(0);
     }
