@@ -104,12 +104,13 @@ in_modules() {
     done
 }
 
-# Maven never deletes the jars of an earlier version, which would get onto the class path beside the new ones.
+# Maven never deletes the jars of an earlier version of fastdp or a library, which would get onto the class path beside the new ones.
 remove_jars_of_other_versions() {
-    [ "$(cat "$root/target/revision" 2>/dev/null)" != "$(last_release)" ] || return 0
+    versions=$(cksum <"$root/pom.xml")
+    [ "$(cat "$root/target/versions" 2>/dev/null)" != "$versions" ] || return 0
     rm -rf "$root"/*/target/lib "$root"/*/target/unchecked/lib "$root"/tests/*/target/unchecked/lib \
         "$root"/agent/target/agent-*.jar "$root"/agent/target/unchecked/agent-*.jar
-    last_release >"$root/target/revision"
+    echo "$versions" >"$root/target/versions"
 }
 
 # Runs Maven, and prints its output only on failure. With a filled cache it needs no network.
