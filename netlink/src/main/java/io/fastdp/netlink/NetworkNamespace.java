@@ -3,6 +3,7 @@ package io.fastdp.netlink;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -43,6 +44,15 @@ public final class NetworkNamespace implements Closeable {
     private static final ThreadLocal<Boolean> BETWEEN_BATCHED_CALLS = ThreadLocal.withInitial(() -> false);
 
     private static final String SELF = "/proc/thread-self/ns/net";
+
+    // With its first socket, the JDK opens another one that it never closes. That would keep a namespace alive for good.
+    static {
+        try {
+            DatagramChannel.open().close();
+        } catch (IOException _) {
+            // Namespaces work all the same, and whoever needs a socket gets this error too.
+        }
+    }
 
     private final AtomicInteger descriptor;
     private final String name;
@@ -242,7 +252,6 @@ public final class NetworkNamespace implements Closeable {
                 case Error failure -> throw failure;
                 default -> throw new IOException("work inside a network namespace failed: " + thrown, thrown);
             }
-
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
