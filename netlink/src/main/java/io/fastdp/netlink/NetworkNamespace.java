@@ -45,7 +45,7 @@ public final class NetworkNamespace implements Closeable {
 
     private static final String SELF = "/proc/thread-self/ns/net";
 
-    // With its first socket, the JDK opens another one that it never closes. That would keep a namespace alive for good.
+    // With its first socket, the JDK opens another one that it never closes. That would keep a namespace alive.
     static {
         try {
             DatagramChannel.open().close();
