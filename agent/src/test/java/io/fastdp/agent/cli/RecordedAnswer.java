@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -93,7 +94,7 @@ record RecordedAnswer(String call, String outcome, Set<String> parts, String tex
 
     private static Set<String> keys(String json) throws IOException {
         Set<String> keys = new LinkedHashSet<>();
-        try (JsonParser parser = new JsonFactory().createParser(json)) {
+        try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), json)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token != JsonToken.PROPERTY_NAME && !token.isStructEnd()) {
                     String path = parser.streamReadContext().pathAsPointer().toString();

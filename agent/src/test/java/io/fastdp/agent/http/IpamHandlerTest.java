@@ -279,34 +279,21 @@ class IpamHandlerTest {
 
         private static String text(AllocatorEvent.Request request) {
             String kind = request.getClass().getSimpleName();
-            switch (request) {
-                case AllocatorEvent.Allocate r -> {
-                    return kind + " " + r.identifier() + " "
+            return switch (request) {
+                case AllocatorEvent.Allocate r ->
+                    kind + " " + r.identifier() + " "
                             + r.subnet().map(Cidr::toString).orElse("default");
-                }
-                case AllocatorEvent.Lookup r -> {
-                    return kind + " " + r.identifier() + " "
+                case AllocatorEvent.Lookup r ->
+                    kind + " " + r.identifier() + " "
                             + r.subnet().map(Cidr::toString).orElse("default");
-                }
-                case AllocatorEvent.Claim r -> {
-                    return kind + " " + r.identifier() + " " + r.address();
-                }
-                case AllocatorEvent.Free r -> {
-                    return kind + " " + r.identifier() + " " + r.address().getHostAddress();
-                }
-                case AllocatorEvent.Delete r -> {
-                    return kind + " " + r.identifier();
-                }
-                case AllocatorEvent.TakeOver r -> {
-                    return kind + " " + r.peer();
-                }
-                case AllocatorEvent.PeerDeclaredGone r -> {
-                    return "Gone " + r.peer() + " " + r.remaining();
-                }
-                default -> {
-                    return kind;
-                }
-            }
+                case AllocatorEvent.Claim r -> kind + " " + r.identifier() + " " + r.address();
+                case AllocatorEvent.Free r ->
+                    kind + " " + r.identifier() + " " + r.address().getHostAddress();
+                case AllocatorEvent.Delete r -> kind + " " + r.identifier();
+                case AllocatorEvent.TakeOver r -> kind + " " + r.peer();
+                case AllocatorEvent.PeerDeclaredGone r -> "Gone " + r.peer() + " " + r.remaining();
+                default -> kind;
+            };
         }
     }
 }

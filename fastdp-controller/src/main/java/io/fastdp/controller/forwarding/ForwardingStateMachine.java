@@ -91,7 +91,7 @@ public final class ForwardingStateMachine {
             case AgentEvent.SleeveVportOpened it -> onSleeveVportOpened(it);
             case AgentEvent.VportLost it -> onVportLost(it);
             case AgentEvent.FlowsUsed it -> onFlowsUsed(it);
-            case AgentEvent.Tick it -> onTick(it);
+            case AgentEvent.Tick _ -> onTick();
         };
     }
 
@@ -412,7 +412,7 @@ public final class ForwardingStateMachine {
                 LocalEndpointHandler.left(next, learning.stations().seen(event.addresses(), now)), now);
     }
 
-    private Transition onTick(AgentEvent.Tick event) {
+    private Transition onTick() {
         return HeartbeatMonitor.due(settle(state.withMesh(state.mesh().expire(now))), now);
     }
 

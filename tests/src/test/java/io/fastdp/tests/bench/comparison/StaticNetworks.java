@@ -1,8 +1,10 @@
 package io.fastdp.tests.bench.comparison;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import java.util.Locale;
 
 /**
  * Builds the kernel data paths of flannel without flannel. Each node has a subnet on a bridge, a route to the other
@@ -83,7 +85,8 @@ final class StaticNetworks {
         return pod;
     }
 
+    @FormatMethod
     private static void ip(Node node, String format, Object... arguments) {
-        Lab.ip("-n " + node.name() + " " + format, arguments);
+        Lab.ip("-n %s %s", node.name(), String.format(Locale.ROOT, format, arguments));
     }
 }
