@@ -39,7 +39,8 @@ link_java_runtime() (
     fi
     if [ "$origin" = debian ]; then
         modules=$(debian_java_modules) || exit
-        set -- "$@" --module-path "$modules"
+        # Debian's modules have 600 MB of debugging symbols in files of their own.
+        set -- "$@" --module-path "$modules" '--exclude-files=glob:**.debuginfo'
     fi
     "$java_home/bin/jlink" "$@" --add-modules $java_modules --no-header-files --no-man-pages --vm=server --output "$runtime" >&2 || exit
     rm -f "$runtime/lib/jexec" "$runtime/lib/jrt-fs.jar"
