@@ -116,7 +116,7 @@ class ReleaseIT {
     private Path releaseAgain() {
         shell("""
                 git -C '%1$s' archive --prefix=second/ HEAD | tar -x
-                (cd '%1$s' && tar -c target/image-*/packages* target/image-*/jdk) | tar -x -C second
+                (cd '%1$s' && tar -c target/image-*/packages* target/jdk-*) | tar -x -C second
                 tar -xzf '%2$s' --wildcards --to-stdout '*/lib/classes.list' >classes.list
                 umask 077
                 TZ=Asia/Tokyo second/scripts/release --registry %3$s --class-list classes.list
