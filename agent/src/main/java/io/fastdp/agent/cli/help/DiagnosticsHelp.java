@@ -19,8 +19,9 @@ public final class DiagnosticsHelp {
                     .text("""
                             A line that starts with `note:` is advice, and does not change the exit status. You get one
                             if this node has refused a host with an unknown address, if the nodes run different
-                            versions, if a flag would speed up this node's traffic, or if such a flag lacks its
-                            effect.""")
+                            versions, if this node could use `--direct-routing`, `--ebpf` or `--multicast-snooping`, if
+                            `--ebpf` has no effect although the kernel supports it, or if nodes are sent all multicast
+                            groups despite snooping. With a password, a note may also suggest `--esp-offload`.""")
                     .exit(0, "No fault was found.")
                     .exit(1, "At least one fault was found.")
                     .exit(2, "The check could not be run."),
