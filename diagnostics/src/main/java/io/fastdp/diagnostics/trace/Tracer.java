@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.NetAdminCapability;
@@ -247,8 +248,9 @@ public final class Tracer {
 
     private Attempt send(TraceContext context, ProbePacket probe, Duration timeout, Duration readTime)
             throws IOException {
-        CompletableFuture<Optional<RemoteTrace>> remote =
-                CompletableFuture.supplyAsync(() -> requestRemoteTrace(context, probe, timeout, readTime));
+        CompletableFuture<Optional<RemoteTrace>> remote = CompletableFuture.supplyAsync(
+                () -> requestRemoteTrace(context, probe, timeout, readTime),
+                work -> Threads.start("fastdp-trace", work));
         return new Attempt(ObservedPath.send(kernel, context, probe, timeout, remote::isDone), remote);
     }
 

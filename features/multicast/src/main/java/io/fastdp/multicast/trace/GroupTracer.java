@@ -2,6 +2,7 @@ package io.fastdp.multicast.trace;
 
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.diagnostics.report.AgentReport;
@@ -126,13 +127,15 @@ public final class GroupTracer {
 
     private CompletableFuture<List<RpcReply<NodeMembers>>> requestMembers(MembersRequest request) {
         Duration timeout = GroupTraceRpcHandler.CAPTURE_TIME.plus(READ_TIME);
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return agent.peers().request(GroupTraceRpcHandler.MEMBERS, request, RpcClient.ALL, timeout);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return agent.peers().request(GroupTraceRpcHandler.MEMBERS, request, RpcClient.ALL, timeout);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                work -> Threads.start("fastdp-trace", work));
     }
 
     /** A node's own broadcasts follow its unicast routes, because one breadth-first search yields both. */
