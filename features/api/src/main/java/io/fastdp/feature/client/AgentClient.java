@@ -15,6 +15,7 @@ import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -180,7 +181,8 @@ public final class AgentClient {
                 reason);
     }
 
+    /** The message of an {@link UnknownHostException} only repeats the address. */
     private static String reason(IOException e) {
-        return e.getMessage() == null ? IoReason.of(e) : e.getMessage();
+        return e.getMessage() == null || e instanceof UnknownHostException ? IoReason.of(e) : e.getMessage();
     }
 }
