@@ -65,7 +65,7 @@ kvm_works() {
 available() { env LC_ALL=C apt-cache policy "$@" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } /Candidate: [0-9]/ { print name }'; }
 
 # A policy-rc.d that says "no" keeps package scripts from starting daemons (openvswitch-switch would). A lock serializes
-# installations, because several labs may start at once and apt would refuse the second.
+# installations, because several labs may start at once and apt would refuse the second. apt itself waits for other installers.
 install_packages() (
     exec 9</var/lib/apt/lists
     flock 9
@@ -77,7 +77,7 @@ install_packages() (
     fi
     export DEBIAN_FRONTEND=noninteractive
     log=$(mktemp)
-    if { apt-get update -q && available "$@" | xargs apt-get install -q -y --no-install-recommends; } >"$log" 2>&1 </dev/null; then
+    if { apt-get update -q && available "$@" | xargs apt-get -o DPkg::Lock::Timeout=300 install -q -y --no-install-recommends; } >"$log" 2>&1 </dev/null; then
         rm -f "$log"
         # The daemons must not start at the next boot either.
         case " $* " in *" prometheus "*) systemctl disable prometheus >/dev/null 2>&1 || : ;; esac
