@@ -9,41 +9,11 @@ import java.util.List;
  * delivered in order on the mesh's event loop. They are immutable, so the listener may hand them to another thread.
  */
 public sealed interface MeshEvent {
-    /** Calls the handler's method for this case. */
-    void deliverTo(Handler handler);
-
-    /** One method per case, so that a new case does not compile until every consumer knows it. */
-    interface Handler {
-        void onViewChanged(ViewChanged event);
-
-        void onPeerLost(PeerLost event);
-
-        void onConnectionAdded(ConnectionAdded event);
-
-        void onConnectionEstablished(ConnectionEstablished event);
-
-        void onConnectionClosed(ConnectionClosed event);
-
-        void onTargetsChanged(TargetsChanged event);
-
-        void onFatal(Fatal event);
-    }
-
     /** Topology, routes or short ids changed. Only the newest view matters. */
-    record ViewChanged(MeshView view) implements MeshEvent {
-        @Override
-        public void deliverTo(Handler handler) {
-            handler.onViewChanged(this);
-        }
-    }
+    record ViewChanged(MeshView view) implements MeshEvent {}
 
     /** A peer can no longer be reached over any path and was forgotten. */
-    record PeerLost(PeerId peer) implements MeshEvent {
-        @Override
-        public void deliverTo(Handler handler) {
-            handler.onPeerLost(this);
-        }
-    }
+    record PeerLost(PeerId peer) implements MeshEvent {}
 
     /**
      * A connection to a peer exists; packets do not flow yet.
@@ -51,32 +21,17 @@ public sealed interface MeshEvent {
      * @param restarted the peer has a new process, so earlier knowledge about it is invalid
      */
     record ConnectionAdded(PeerId remote, long connectionUid, boolean outbound, boolean restarted)
-            implements MeshEvent {
-        @Override
-        public void deliverTo(Handler handler) {
-            handler.onConnectionAdded(this);
-        }
-    }
+            implements MeshEvent {}
 
     /** The overlay of a connection works. */
-    record ConnectionEstablished(PeerId remote, long connectionUid) implements MeshEvent {
-        @Override
-        public void deliverTo(Handler handler) {
-            handler.onConnectionEstablished(this);
-        }
-    }
+    record ConnectionEstablished(PeerId remote, long connectionUid) implements MeshEvent {}
 
     /**
      * A connection that had been added ended.
      *
      * @param text the logged reason
      */
-    record ConnectionClosed(PeerId remote, long connectionUid, CloseReason reason, String text) implements MeshEvent {
-        @Override
-        public void deliverTo(Handler handler) {
-            handler.onConnectionClosed(this);
-        }
-    }
+    record ConnectionClosed(PeerId remote, long connectionUid, CloseReason reason, String text) implements MeshEvent {}
 
     /**
      * The direct peers changed, or one of them turned out to be ourselves.
@@ -89,18 +44,8 @@ public sealed interface MeshEvent {
         public TargetsChanged {
             targets = List.copyOf(targets);
         }
-
-        @Override
-        public void deliverTo(Handler handler) {
-            handler.onTargetsChanged(this);
-        }
     }
 
     /** The mesh cannot go on, for example because its listening socket broke; the process should end. */
-    record Fatal(String text) implements MeshEvent {
-        @Override
-        public void deliverTo(Handler handler) {
-            handler.onFatal(this);
-        }
-    }
+    record Fatal(String text) implements MeshEvent {}
 }

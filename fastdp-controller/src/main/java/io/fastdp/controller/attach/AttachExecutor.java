@@ -71,11 +71,6 @@ public final class AttachExecutor implements BridgePorts, Closeable {
         this.later = later;
     }
 
-    /** The list of the attached containers, which this executor keeps up to date. */
-    public AttachedContainers attached() {
-        return host.attached();
-    }
-
     public static Executor afterTimeout() {
         return CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run);
     }

@@ -152,7 +152,7 @@ public final class LocalEndpointWatch implements Closeable {
         if (stale) {
             LOG.warn("Events of the bridge were lost; reading its state again");
         } else {
-            batch.forEach(event -> event.accept(handler));
+            batch.forEach(this::apply);
         }
     }
 
@@ -178,65 +178,41 @@ public final class LocalEndpointWatch implements Closeable {
         listener.post(view.load(link.get().mac(), local, route.addresses().of(bridge)));
     }
 
-    private final RouteEvent.Handler handler = new RouteEvent.Handler() {
-        @Override
-        public void onLinkChanged(RouteEvent.LinkChanged event) {
-            watch.onLink(event.link());
-            view.onLink(event.link());
-            if (watch.isBroken(event.link())) {
-                alarm.run();
+    private void apply(RouteEvent event) {
+        switch (event) {
+            case RouteEvent.LinkChanged(Link link) -> {
+                watch.onLink(link);
+                view.onLink(link);
+                alarmIf(watch.isBroken(link));
             }
-        }
-
-        @Override
-        public void onLinkRemoved(RouteEvent.LinkRemoved event) {
-            watch.onRemoved(event.link());
-            view.onLinkRemoved(event.link().index());
-            view.onPortGone(event.link().index()).forEach(listener::post);
-            if (watch.isMissed(event.link())) {
-                alarm.run();
+            case RouteEvent.LinkRemoved(Link link) -> {
+                watch.onRemoved(link);
+                view.onLinkRemoved(link.index());
+                view.onPortGone(link.index()).forEach(listener::post);
+                alarmIf(watch.isMissed(link));
             }
-        }
-
-        @Override
-        public void onPortChanged(RouteEvent.PortChanged event) {
-            watch.onPort(event.link());
-        }
-
-        @Override
-        public void onPortLeft(RouteEvent.PortLeft event) {
-            view.onPortGone(event.port()).forEach(listener::post);
-        }
-
-        @Override
-        public void onAddressChanged(RouteEvent.AddressChanged event) {
-            view.onAddress(event.address(), event.present()).ifPresent(listener::post);
-            if (!event.present() && event.address().link().equals(bridge)) {
-                alarm.run();
+            case RouteEvent.PortChanged(Link link, _) -> watch.onPort(link);
+            case RouteEvent.PortLeft(LinkIndex port, _) -> view.onPortGone(port).forEach(listener::post);
+            case RouteEvent.AddressChanged(var address, boolean present) -> {
+                view.onAddress(address, present).ifPresent(listener::post);
+                alarmIf(!present && address.link().equals(bridge));
             }
+            case RouteEvent.NeighbourChanged(var neighbour, boolean present) ->
+                notifications.onNeighbour(neighbour, present);
+            case RouteEvent.FdbChanged(FdbEntry entry, boolean present) -> {
+                notifications.onEntry(entry, present);
+                view.onEntry(entry, present).ifPresent(listener::post);
+            }
+            // The thread does not subscribe to routes, and applies no batch that reports lost events.
+            case RouteEvent.RouteChanged _, RouteEvent.EventsLost _ -> {}
         }
+    }
 
-        @Override
-        public void onNeighbourChanged(RouteEvent.NeighbourChanged event) {
-            notifications.onNeighbour(event.neighbour(), event.present());
+    private void alarmIf(boolean needsRepair) {
+        if (needsRepair) {
+            alarm.run();
         }
-
-        @Override
-        public void onFdbChanged(RouteEvent.FdbChanged event) {
-            notifications.onEntry(event.entry(), event.present());
-            view.onEntry(event.entry(), event.present()).ifPresent(listener::post);
-        }
-
-        @Override
-        public void onRouteChanged(RouteEvent.RouteChanged event) {
-            // The thread does not subscribe to routes.
-        }
-
-        @Override
-        public void onEventsLost(RouteEvent.EventsLost event) {
-            // Handled before the events of a batch are applied.
-        }
-    };
+    }
 
     /** Ends the thread; idempotent, does not wait. */
     @Override

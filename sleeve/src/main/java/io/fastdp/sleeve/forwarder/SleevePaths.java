@@ -112,53 +112,17 @@ final class SleevePaths {
     private void run(SleeveLink link, List<PathEffect> effects) {
         changed |= link.pathChanged();
         tickBy(link.nextTickNanos());
-        if (!effects.isEmpty()) {
-            EffectRunner performer = new EffectRunner(link);
-            effects.forEach(effect -> effect.runBy(performer));
-        }
-    }
-
-    /** Carries out the effects of one connection's path. */
-    private final class EffectRunner implements PathEffect.Handler {
-        private final SleeveLink link;
-
-        EffectRunner(SleeveLink link) {
-            this.link = link;
-        }
-
-        @Override
-        public void send(SpecialFrame frame) {
-            outbox.add(link.outlet(frame.dontFragment()), frame);
-        }
-
-        @Override
-        public void send(ControlMessage message) {
-            link.setup().controls().accept(message);
-        }
-
-        @Override
-        public void establish() {
-            listener.established(link.handle());
-        }
-
-        @Override
-        public void fail(String reason) {
-            listener.failed(link.handle(), reason);
-        }
-
-        @Override
-        public void unanswered() {
-            listener.unanswered(link.handle());
-        }
-
-        @Override
-        public void mtuVerified(int mtu) {
-            listener.mtuVerified(link.handle(), mtu);
-        }
-
-        @Override
-        public void remoteMoved(UdpAddress remote) {
-            listener.moved(link.handle(), remote);
+        for (PathEffect effect : effects) {
+            switch (effect) {
+                case PathEffect.SendSpecial(SpecialFrame frame) -> outbox.add(link.outlet(frame.dontFragment()), frame);
+                case PathEffect.SendControl(ControlMessage message) ->
+                    link.setup().controls().accept(message);
+                case PathEffect.Establish _ -> listener.established(link.handle());
+                case PathEffect.Fail(String reason) -> listener.failed(link.handle(), reason);
+                case PathEffect.Unanswered _ -> listener.unanswered(link.handle());
+                case PathEffect.MtuVerified(int mtu) -> listener.mtuVerified(link.handle(), mtu);
+                case PathEffect.RemoteMoved(UdpAddress remote) -> listener.moved(link.handle(), remote);
+            }
         }
     }
 }

@@ -42,7 +42,7 @@ final class SimulatedPaths {
     }
 
     /** One end. */
-    final class End implements PathEffect.Handler {
+    final class End {
         final SleevePath path;
         final List<Integer> verified = new ArrayList<>();
         final Set<Long> opened = new HashSet<>();
@@ -76,11 +76,19 @@ final class SimulatedPaths {
             if (failure != null) {
                 effectsAfterTheEnd += effects.size();
             }
-            effects.forEach(effect -> effect.runBy(this));
+            for (PathEffect effect : effects) {
+                switch (effect) {
+                    case PathEffect.SendSpecial(SpecialFrame frame) -> send(frame);
+                    case PathEffect.SendControl(ControlMessage message) -> send(message);
+                    case PathEffect.Establish _ -> established = true;
+                    case PathEffect.Fail(String reason) -> failure = reason;
+                    case PathEffect.MtuVerified(int mtu) -> verified.add(mtu);
+                    case PathEffect.Unanswered _, PathEffect.RemoteMoved _ -> {}
+                }
+            }
         }
 
-        @Override
-        public void send(SpecialFrame frame) {
+        private void send(SpecialFrame frame) {
             ByteBuffer packet = ByteBuffer.allocateDirect(frame.length() + PacketFormat.overhead(sealed));
             writer.begin(packet, 0, PacketFormat.LARGEST_PAYLOAD);
             writer.append(other().name.value(), frame);
@@ -127,34 +135,12 @@ final class SimulatedPaths {
             }
         }
 
-        @Override
-        public void send(ControlMessage message) {
+        private void send(ControlMessage message) {
             at(
                     network.delayMillis,
                     () -> ControlMessage.parse(message.tag(), message.body())
                             .ifPresent(arrived -> other().run(other().path.receive(arrived, now))));
         }
-
-        @Override
-        public void establish() {
-            established = true;
-        }
-
-        @Override
-        public void fail(String reason) {
-            failure = reason;
-        }
-
-        @Override
-        public void unanswered() {}
-
-        @Override
-        public void mtuVerified(int mtu) {
-            verified.add(mtu);
-        }
-
-        @Override
-        public void remoteMoved(UdpAddress remote) {}
 
         /** Drops the stack's path MTU, as it does itself after ten minutes. */
         void forgetMtu() {

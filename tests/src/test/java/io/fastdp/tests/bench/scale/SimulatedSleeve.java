@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * A simulated peer's end of its sleeve path to the real agent. It runs the agent's own {@link SleevePath} on the
  * peer's clock, and so sends the heartbeats and MTU probes of a real peer. Confined to the peers' event loop.
  */
-final class SimulatedSleeve implements PathEffect.Handler {
+final class SimulatedSleeve {
     private static final int UNDERLAY_MTU = 1500;
     private static final long AGENT = 1;
 
@@ -72,7 +72,13 @@ final class SimulatedSleeve implements PathEffect.Handler {
     }
 
     private void run(List<PathEffect> effects) {
-        effects.forEach(effect -> effect.runBy(this));
+        for (PathEffect effect : effects) {
+            switch (effect) {
+                case PathEffect.SendSpecial(SpecialFrame frame) -> send(frame);
+                case PathEffect.SendControl(ControlMessage message) -> controls.accept(message);
+                default -> {}
+            }
+        }
         Duration due = path.nextTick();
         if (due.compareTo(nextTick) < 0) {
             nextTick = due;
@@ -85,8 +91,7 @@ final class SimulatedSleeve implements PathEffect.Handler {
         }
     }
 
-    @Override
-    public void send(SpecialFrame frame) {
+    private void send(SpecialFrame frame) {
         if (frame.equals(SpecialFrame.MTU_TRIGGER)) {
             // Java's sockets cannot forbid fragmentation, so this stands for the kernel's refusal.
             loop.execute(() -> run(path.onTooBig(UNDERLAY_MTU, now())));
@@ -102,24 +107,4 @@ final class SimulatedSleeve implements PathEffect.Handler {
             throw new UncheckedIOException(e);
         }
     }
-
-    @Override
-    public void send(ControlMessage message) {
-        controls.accept(message);
-    }
-
-    @Override
-    public void establish() {}
-
-    @Override
-    public void fail(String reason) {}
-
-    @Override
-    public void unanswered() {}
-
-    @Override
-    public void mtuVerified(int mtu) {}
-
-    @Override
-    public void remoteMoved(UdpAddress remote) {}
 }
