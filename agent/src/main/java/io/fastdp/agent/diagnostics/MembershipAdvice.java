@@ -29,7 +29,7 @@ final class MembershipAdvice {
                 .filter(peer -> !isStarting(router.connectionTo(peer), nodes, list))
                 .sorted()
                 .map(peer -> router.connectionTo(peer)
-                        .map(it -> it.remote() + " at " + it.host())
+                        .map(it -> it.remote() + " (peer " + peer + " at " + it.host() + ")")
                         .orElse(peer + " behind a relay"))
                 .toList();
         return Optional.of(Finding.note(

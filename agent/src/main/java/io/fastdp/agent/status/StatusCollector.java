@@ -61,7 +61,7 @@ public record StatusCollector(
                         (neighbour.encryption().isPresent()
                                         ? "ESP (IP protocol 50)"
                                         : "UDP " + neighbour.link().udpPort() + " (VXLAN)")
-                                + " from " + neighbour.peer() + " does not arrive here",
+                                + " from " + neighbour.peer().displayName() + " does not arrive here",
                         Optional.of(neighbour.peer().name().toString()))));
         problems.addAll(lossyPaths(state));
         state.learning().reactiveFlows().forged().stream()
@@ -96,7 +96,7 @@ public record StatusCollector(
                                     && bridge.addresses().contains(Ipv6Range.ipv4Of(each)))
                             .toList();
             if (!derived.isEmpty() && derived.stream().noneMatch(range::isDerived)) {
-                lines.add(state.links().to(peer).map(it -> it.peer().toString()).orElse(peer.toString()) + " has "
+                lines.add(state.links().to(peer).map(it -> it.peer().displayName()).orElse(peer.toString()) + " has "
                         + InetAddresses.toAddrString(derived.get(0)) + ", which is not in " + range.prefix()
                         + ": --ipalloc-range6 must be the same on all nodes");
             }
@@ -112,7 +112,7 @@ public record StatusCollector(
                 .limit(MAX_LISTED)
                 .map(each -> new Problem(
                         ProblemCode.PACKET_LOSS,
-                        "the path to " + each.peer() + " has lost about "
+                        "the path to " + each.peer().displayName() + " has lost about "
                                 + Math.round(100 * each.lossShare().orElseThrow())
                                 + " % of its packets in the last minutes",
                         Optional.of(each.peer().name().toString())))

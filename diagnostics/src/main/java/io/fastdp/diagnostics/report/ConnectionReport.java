@@ -51,9 +51,8 @@ public record ConnectionReport(
 
     /** A peer's name and nickname. */
     public record Peer(String name, String nickName) implements Capitalized {
-        @Override
-        public String toString() {
-            return name + "(" + nickName + ")";
+        String displayName() {
+            return nickName.isEmpty() ? name : nickName;
         }
     }
 
@@ -104,9 +103,9 @@ public record ConnectionReport(
         return failure.equals(Optional.of(code));
     }
 
-    /** The peer's name and nickname if the connection is live, otherwise its address. */
+    /** The name by which people know the peer if the connection is live, otherwise its address. */
     public String remote() {
-        return peer.map(Peer::toString).orElse(address);
+        return peer.map(Peer::displayName).orElse(address);
     }
 
     /** The other peer's mesh port, which is known only if this node dialled. */

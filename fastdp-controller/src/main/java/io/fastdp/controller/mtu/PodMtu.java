@@ -86,7 +86,7 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
     }
 
     private static String announced(ForwardingState state, PeerName peer) {
-        return state.links().to(peer).map(n -> n.peer().toString()).orElse(peer.toString())
+        return state.links().to(peer).map(n -> n.peer().displayName()).orElse(peer.toString())
                 + " sets the limit; its status says why";
     }
 
@@ -102,7 +102,7 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
     private static Optional<Limit> limit(ForwardingState state, NeighbourConnection neighbour) {
         PeerName peer = neighbour.peer().name();
         if (runsWeaveNet(neighbour) && !state.endpoints().announcing().contains(peer)) {
-            return Optional.of(ofWeavePeer(peer, neighbour.peer().toString()));
+            return Optional.of(ofWeavePeer(peer, neighbour.peer().displayName()));
         }
         PathMtuDiscovery size = neighbour.size();
         if (neighbour.excluded().isEmpty() && neighbour.established() && size.verified() > 0) {
@@ -114,13 +114,13 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
         boolean onlySleeve = neighbour.excluded().isPresent() && neighbour.carrier() == Carrier.SLEEVE;
         int mtu = neighbour.sleeve().mtu();
         return onlySleeve && mtu > 0 && mtu < UNKNOWN
-                ? Optional.of(new Limit(mtu, peer, false, false, () -> "path to " + neighbour.peer() + " over sleeve"))
+                ? Optional.of(new Limit(mtu, peer, false, false, () -> "path to " + neighbour.peer().displayName() + " over sleeve"))
                 : Optional.empty();
     }
 
     private static String fast(NeighbourConnection neighbour, PathMtuDiscovery size) {
         String inside = neighbour.isInWireGuard() ? " in WireGuard" : neighbour.encryptsVxlan() ? " in ESP" : "";
-        String path = "path to " + neighbour.peer() + " over VXLAN" + inside;
+        String path = "path to " + neighbour.peer().displayName() + " over VXLAN" + inside;
         return size.verified() < size.fits() ? path + "; black hole, route MTU is " + size.fits() : path;
     }
 

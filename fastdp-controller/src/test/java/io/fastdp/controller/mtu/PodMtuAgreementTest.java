@@ -32,8 +32,8 @@ class PodMtuAgreementTest {
         look(3);
 
         assertThat(nodes).extracting(node -> node.had).containsOnly(List.of(1450, 1350));
-        assertThat(why(1)).isEqualTo("path to 00:00:00:00:00:03(node3) over VXLAN");
-        assertThat(why(2)).isEqualTo("00:00:00:00:00:01(node1) sets the limit; its status says why");
+        assertThat(why(1)).isEqualTo("path to node3 over VXLAN");
+        assertThat(why(2)).isEqualTo("node1 sets the limit; its status says why");
     }
 
     @Test

@@ -45,7 +45,7 @@ class PodMtuReconcilerTest {
         look(keeper, 2);
 
         assertThat(set).containsExactly(8950, 1350);
-        assertThat(keeper.current()).isEqualTo(new PodMtu(1350, "path to 00:00:00:00:00:03(node3) over VXLAN"));
+        assertThat(keeper.current()).isEqualTo(new PodMtu(1350, "path to node3 over VXLAN"));
     }
 
     @Test
@@ -77,7 +77,7 @@ class PodMtuReconcilerTest {
 
         assertThat(keeper.current().mtu()).isEqualTo(1376);
         assertThat(keeper.current().why())
-                .isEqualTo("00:00:00:00:00:03(node3) runs Weave Net, whose containers use this MTU");
+                .isEqualTo("node3 runs Weave Net, whose containers use this MTU");
     }
 
     @Test
@@ -134,7 +134,7 @@ class PodMtuReconcilerTest {
         look(keeper, 3);
 
         assertThat(set).containsExactly(1450, 1438);
-        assertThat(keeper.current().why()).isEqualTo("path to 00:00:00:00:00:02(node2) over sleeve");
+        assertThat(keeper.current().why()).isEqualTo("path to node2 over sleeve");
     }
 
     @Test

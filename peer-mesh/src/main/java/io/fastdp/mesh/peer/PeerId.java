@@ -7,7 +7,12 @@ package io.fastdp.mesh.peer;
  * @param nickName informational, may be empty
  */
 public record PeerId(PeerName name, String nickName) {
-    /** {@code name(nickname)}, the form used in logs and status. */
+    /** The name by which people know the peer: its nickname, or its peer name if it has none. */
+    public String displayName() {
+        return nickName.isEmpty() ? name.toString() : nickName;
+    }
+
+    /** {@code name(nickname)}, as in Weave Net's logs and status pages, which scripts read. */
     @Override
     public String toString() {
         return name + "(" + nickName + ")";

@@ -29,11 +29,11 @@ final class UnreachableRangeOwners {
 
     static List<Finding> of(AgentSnapshot agent) {
         Map<String, Long> sizes = new TreeMap<>();
-        Map<String, String> nickNames = new HashMap<>();
+        Map<String, String> names = new HashMap<>();
         for (IpamReport.Entry entry : agent.ipam().map(IpamReport::entries).orElse(List.of())) {
             if (!entry.reachable() && entry.size() > 0 && isLasting(agent, entry.peer())) {
                 sizes.merge(entry.peer(), entry.size(), Long::sum);
-                nickNames.put(entry.peer(), entry.nickName());
+                names.put(entry.peer(), entry.nickName().isEmpty() ? entry.peer() : entry.nickName());
             }
         }
         Map<String, String> lastHosts = new HashMap<>();
@@ -45,8 +45,7 @@ final class UnreachableRangeOwners {
         return sizes.entrySet().stream()
                 .map(owner -> Finding.of(
                                 Severity.WARNING,
-                                "peer " + owner.getKey() + "(" + nickNames.get(owner.getKey())
-                                        + ") is unreachable and owns " + owner.getValue()
+                                names.get(owner.getKey()) + " is unreachable and owns " + owner.getValue()
                                         + " addresses, which cannot be allocated",
                                 advice(owner.getKey(), lastHosts, unanswered))
                         .identifiedBy(new Problem.Key(ProblemCode.IPAM_OWNER_UNREACHABLE, owner.getKey())))

@@ -49,7 +49,7 @@ class AddressCheckTest {
                         SimulatedReadings.firstAfter(
                                 node -> node.ipam =
                                         "\"Range\":\"10.32.0.0/12\",\"Entries\":[{\"Peer\":\"00:00:00:00:00:03\",\"Nickname\":\"node03\",\"Size\":70,\"IsKnownPeer\":false}]"))
-                .contains("peer 00:00:00:00:00:03(node03) is unreachable and owns 70 addresses");
+                .contains("node03 is unreachable and owns 70 addresses");
     }
 
     @Test

@@ -14,21 +14,21 @@ import org.junit.jupiter.api.Test;
 class ConnectionCheckTest {
     private static final Problem SILENCE = new Problem(
             ProblemCode.VXLAN_NOT_RECEIVED,
-            "UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) does not arrive here",
+            "UDP 6784 (VXLAN) from node02 does not arrive here",
             Optional.of("00:00:00:00:00:02"));
 
     @Test
     void vxlanThatDoesNotArriveThereIsNamedFirst() {
         assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(SimulatedReadings.overSleeve(
                         "not_received", "the peer no longer receives our frames (UDP blocked?)", false))))
-                .contains("UDP 6784 (VXLAN) from here does not arrive at 00:00:00:00:00:02(node02)");
+                .contains("UDP 6784 (VXLAN) from here does not arrive at node02");
     }
 
     @Test
     void vxlanThatDoesNotArriveHereIsNamedFirst() {
         assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(SimulatedReadings.overSleeve(
                         "silence", "no heartbeat arrived for 60 s (UDP blocked?)", false))))
-                .contains("UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) does not arrive here");
+                .contains("UDP 6784 (VXLAN) from node02 does not arrive here");
     }
 
     @Test
@@ -38,19 +38,19 @@ class ConnectionCheckTest {
                             "silence", "no heartbeat arrived for 60 s (UDP blocked?)", false));
                     node.grown.put("tunnel from 172.17.0.12", 2L);
                 }))
-                .contains("from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
+                .contains("from node02 reaches this host but is dropped here");
         assertThat(SimulatedReadings.firstAfter(node -> {
                     node.add(SILENCE);
                     node.grown.put("tunnel from 172.17.0.12", 2L);
                 }))
-                .contains("from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
+                .contains("from node02 reaches this host but is dropped here");
     }
 
     @Test
     void blockedEspIsNamedFirst() {
         assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(
                         SimulatedReadings.overSleeve("silence", "no heartbeat arrived for 60 s (UDP blocked?)", true))))
-                .contains("ESP (IP protocol 50) from 00:00:00:00:00:02(node02) does not arrive here");
+                .contains("ESP (IP protocol 50) from node02 does not arrive here");
     }
 
     @Test

@@ -46,8 +46,8 @@ class RewordingTest {
 
     @ParameterizedTest
     @CsvSource({
-        "not_received, from here does not arrive at 00:00:00:00:00:02(node02)",
-        "silence, from 00:00:00:00:00:02(node02) does not arrive here",
+        "not_received, from here does not arrive at node02",
+        "silence, from node02 does not arrive here",
         "unproved, has not been confirmed",
         "encryption, cannot be encrypted",
         "too_small, is too small for IPv6",
@@ -93,7 +93,7 @@ class RewordingTest {
                 LIVE,
                 "'Problems':[{'Code':'vxlan_not_received','Text':'TEXT','Peer':'00:00:00:00:00:02'}]",
                 node -> node.grown.put("tunnel from 172.17.0.12", 2L),
-                "UDP 6784 (VXLAN) from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
+                "UDP 6784 (VXLAN) from node02 reaches this host but is dropped here");
     }
 
     @ParameterizedTest

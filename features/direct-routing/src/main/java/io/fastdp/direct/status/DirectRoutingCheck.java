@@ -86,11 +86,12 @@ final class DirectRoutingCheck implements Check {
 
     private static Finding tunnelled(Cause cause, List<Path> paths, AgentReport report) {
         List<String> peers = paths.stream()
-                .map(path -> report.router()
-                        .connectionTo(path.peer())
-                        .map(ConnectionReport::remote)
-                        .orElse(path.peer()))
+                .map(Path::peer)
                 .distinct()
+                .map(peer -> report.router()
+                        .connectionTo(peer)
+                        .map(ConnectionReport::remote)
+                        .orElse(peer))
                 .toList();
         List<String> evidence = new ArrayList<>();
         if (peers.size() > 1) {

@@ -29,7 +29,7 @@ class DirectPathReaderTest {
     @Test
     void onlyAPeerOnTheSameSegmentIsACandidate() throws IOException {
         node.kernel.routeAllBy(node.uplink, Optional.empty());
-        assertThat(candidates(node.kernel)).containsExactly("00:00:00:00:00:02(node02)");
+        assertThat(candidates(node.kernel)).containsExactly("node02");
 
         node.kernel.routeAllBy(node.uplink, Optional.of(forString("192.0.2.254")));
         assertThat(candidates(node.kernel)).isEmpty();

@@ -51,7 +51,7 @@ class DirectRoutingCheckTest {
 
         assertThat(node.findings()).singleElement().satisfies(finding -> {
             assertThat(finding.severity()).isEqualTo(Severity.WARNING);
-            assertThat(finding.what()).startsWith("container traffic to 00:00:00:00:00:02(node02) uses the tunnel");
+            assertThat(finding.what()).startsWith("container traffic to node02 uses the tunnel");
             assertThat(finding.toDo()).contains(fix);
         });
     }
@@ -92,7 +92,7 @@ class DirectRoutingCheckTest {
 
         assertThat(node.findings()).singleElement().satisfies(finding -> {
             assertThat(finding.what()).startsWith("container traffic to 2 nodes ");
-            assertThat(finding.evidence()).containsExactly("00:00:00:00:00:02(node02), 00:00:00:00:00:03");
+            assertThat(finding.evidence()).containsExactly("node02, 00:00:00:00:00:03");
         });
     }
 

@@ -43,8 +43,8 @@ class DoctorDatapathIT {
             assertThat(doctor(other)).startsWith(DoctorRuns.HEALTHY);
 
             pair.blockVxlan(List.of("egress"));
-            awaitFinding(node, "UDP 6784 (VXLAN) from here does not arrive at 00:00:00:00:00:02(node02)");
-            awaitFinding(other, "UDP 6784 (VXLAN) from 00:00:00:00:00:01(node01) does not arrive here");
+            awaitFinding(node, "UDP 6784 (VXLAN) from here does not arrive at node02");
+            awaitFinding(other, "UDP 6784 (VXLAN) from node01 does not arrive here");
             pair.unblockVxlan(List.of("egress"));
             awaitFinding(node, "Nothing is wrong");
 
@@ -63,7 +63,7 @@ class DoctorDatapathIT {
 
             pair.blockVxlan(List.of("ingress"));
             awaitFinding(
-                    node, "ESP (IP protocol 50) from 00:00:00:00:00:02(node02) reaches this host but is dropped here");
+                    node, "ESP (IP protocol 50) from node02 reaches this host but is dropped here");
         }
     }
 

@@ -35,7 +35,7 @@ class PathMtuIT {
         Agent agent = pair.cluster().agent(1);
 
         assertFullSize(pair, 1450);
-        awaitStatus(agent, "PodMTU: 1450 (path to 00:00:00:00:00:02(node02) over VXLAN)");
+        awaitStatus(agent, "PodMTU: 1450 (path to node02 over VXLAN)");
         assertThat(agent.metric("fastdp_pod_mtu_bytes")).isEqualTo(1450);
         assertThat(agent.http("/report").output()).contains("\"MTU\": 1450,");
     }
@@ -49,7 +49,7 @@ class PathMtuIT {
         awaitMtu(pair.left(), 1350);
         awaitMtu(pair.right(), 1350);
         assertFullSize(pair, 1350);
-        awaitStatus(cluster.agent(2), "PodMTU: 1350 (path to 00:00:00:00:00:01(node01) over VXLAN)");
+        awaitStatus(cluster.agent(2), "PodMTU: 1350 (path to node01 over VXLAN)");
         assertThat(cluster.node(1).pod("late", "10.32.1.2/12").mtu()).isEqualTo(1350);
 
         underlay(cluster, 1500);
@@ -72,7 +72,7 @@ class PathMtuIT {
         Assumptions.assumeTrue(Environment.encryptedOverlay().equals("fastdp"), "needs a kernel with ESP");
         try (NodePair pair = NodePair.start(9000, SharedPair.PASSWORD)) {
             assertFullSize(pair, 8916);
-            awaitStatus(pair.cluster().agent(1), "PodMTU: 8916 (path to 00:00:00:00:00:02(node02) over VXLAN in ESP)");
+            awaitStatus(pair.cluster().agent(1), "PodMTU: 8916 (path to node02 over VXLAN in ESP)");
             // The kernel is of the same opinion.
             TestPod left = pair.left();
             left.run("ip", "link", "set", left.device(), "mtu", "65000").orFail();
@@ -121,8 +121,8 @@ class PathMtuIT {
             assertThat(fullSize(second, pods.get(0), 1350)).isTrue();
             assertThat(ping(second, pods.get(0), 1450).errors()).contains("mtu=1350");
             awaitStatus(
-                    cluster.agent(2), "PodMTU: 1350 (00:00:00:00:00:01(node01) sets the limit; its status says why)");
-            awaitStatus(cluster.agent(1), "PodMTU: 1350 (path to 00:00:00:00:00:03(node03) over VXLAN)");
+                    cluster.agent(2), "PodMTU: 1350 (node01 sets the limit; its status says why)");
+            awaitStatus(cluster.agent(1), "PodMTU: 1350 (path to node03 over VXLAN)");
         }
     }
 

@@ -91,7 +91,7 @@ class RealKubernetesConfigurationsIT {
         stranger.awaitEstablished("fastdp", 2);
 
         assertThat(fastdp("doctor --local --timeout=2m"))
-                .contains("no Node of this cluster: " + node.peerName() + "(node03) at " + node.address() + "\n");
+                .contains("no Node of this cluster: node03 (peer " + node.peerName() + " at " + node.address() + ")\n");
         stranger.kill();
     }
 
