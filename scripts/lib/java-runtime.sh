@@ -2,7 +2,7 @@
 # The trimmed Java runtime of the image and the package (sourced after architectures.sh, not run).
 
 # What the program and its libraries need.
-java_modules=java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.xml,jdk.management,jdk.net,jdk.unsupported
+java_modules=java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.xml,jdk.net,jdk.unsupported
 # The Debian release whose JDK and packages serve other architectures.
 debian_suite=trixie
 java_home=${FASTDP_JAVA_HOME:-${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")}}

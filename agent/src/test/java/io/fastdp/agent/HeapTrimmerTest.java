@@ -8,21 +8,18 @@ class HeapTrimmerTest {
     private long heapMebibytes;
     private long neededMebibytes;
     private int collections;
-    private boolean isWide;
-    private final HeapTrimmer trimmer = new HeapTrimmer(
-            () -> heapMebibytes << 20,
-            () -> {
-                assertThat(isWide).as("wide headroom in a requested collection").isFalse();
-                collections++;
-                heapMebibytes = neededMebibytes;
-            },
-            wide -> isWide = wide);
+    private final HeapTrimmer trimmer = new HeapTrimmer(() -> heapMebibytes << 20, () -> {
+        collections++;
+        heapMebibytes = neededMebibytes;
+    });
 
     @Test
-    void smallHeapIsNeverCollected() {
-        check(40, 20);
-
+    void smallHeapIsCollectedOnlyAfterItHasGrownByAFifth() {
+        check(19, 15);
         assertThat(collections).isZero();
+
+        check(20, 15);
+        assertThat(heapMebibytes).isEqualTo(15);
     }
 
     @Test
@@ -64,27 +61,33 @@ class HeapTrimmerTest {
     }
 
     @Test
-    void headroomIsWideOnlyDuringABurst() {
-        check(200, 60);
-        assertThat(isWide).isTrue();
+    void burstIsCollectedWheneverItHasGrownTheHeapByTwoFifths() {
+        settleAt(100);
 
-        check(60, 60);
-        assertThat(isWide).isFalse();
+        grow(140, 120);
+        assertThat(collections).isZero();
+
+        grow(141, 120);
+        grow(168, 130);
+        assertThat(collections).isOne();
+
+        grow(169, 130);
+        assertThat(heapMebibytes).isEqualTo(130);
     }
 
     @Test
-    void headroomThatTheStartHasWidenedIsRestored() {
-        heapMebibytes = 32;
-        trimmer.checkStart();
-        assertThat(isWide).isFalse();
+    void heapShrinksAfterABurstThatHasEndedWithACollection() {
+        grow(200, 200);
 
-        heapMebibytes = 33;
-        trimmer.checkStart();
-        assertThat(isWide).isTrue();
+        check(200, 60);
 
-        check(33, 30);
-        assertThat(isWide).isFalse();
-        assertThat(heapMebibytes).isEqualTo(30);
+        assertThat(heapMebibytes).isEqualTo(60);
+    }
+
+    private void grow(long heap, long needed) {
+        heapMebibytes = heap;
+        neededMebibytes = needed;
+        trimmer.limitGrowth();
     }
 
     private void settleAt(long mebibytes) {
@@ -96,6 +99,6 @@ class HeapTrimmerTest {
     private void check(long heap, long needed) {
         heapMebibytes = heap;
         neededMebibytes = needed;
-        trimmer.check();
+        trimmer.trim();
     }
 }
