@@ -99,7 +99,10 @@ class DockerBench {
         return Arrays.copyOf(answer.getData(), answer.getLength());
     }
 
-    /** Each container starts as soon as the one before it has released its address. */
+    /**
+     * Each container starts as soon as the one before it has released its address. Except on an internal network, Docker
+     * gives it a second interface, on {@code docker_gwbridge}.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"--flows", "--flows=false"})
     void runOfShortContainers(String flag) throws IOException {
@@ -107,19 +110,25 @@ class DockerBench {
             Node node = lab.node(1);
             DockerNode host = new DockerNode(node, List.of(node), flag);
             host.agent().awaitReady();
-            host.docker(DockerNode.CREATE_NETWORK + "--subnet 10.32.0.0/12 lab");
-            double[] ratios = new double[7];
-            for (int round = 0; round < ratios.length; round++) {
-                ratios[round] = timeOfRuns(host, "lab") / timeOfRuns(host, "bridge");
-            }
-            Arrays.sort(ratios);
-            Figures.record(
-                    Subject.CONTAINERS,
-                    "docker run with " + flag + ", relative to Docker's bridge",
-                    ratios[ratios.length / 2],
-                    "times",
-                    Goal.atMost(1.2));
+            host.docker(DockerNode.CREATE_NETWORK + "--subnet 10.32.0.0/13 lab");
+            host.docker(DockerNode.CREATE_NETWORK + "--subnet 10.40.0.0/13 --internal inner");
+            compareWithBridge(host, "lab", "docker run with " + flag);
+            compareWithBridge(host, "inner", "docker run with " + flag + " on an internal network");
         }
+    }
+
+    private static void compareWithBridge(DockerNode host, String network, String what) {
+        double[] ratios = new double[7];
+        for (int round = 0; round < ratios.length; round++) {
+            ratios[round] = timeOfRuns(host, network) / timeOfRuns(host, "bridge");
+        }
+        Arrays.sort(ratios);
+        Figures.record(
+                Subject.CONTAINERS,
+                what + ", relative to Docker's bridge",
+                ratios[ratios.length / 2],
+                "times",
+                Goal.atMost(1.2));
     }
 
     /** The first run is not timed, because it follows one on another network. */
