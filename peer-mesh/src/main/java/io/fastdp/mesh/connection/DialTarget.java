@@ -73,6 +73,10 @@ final class DialTarget {
      * long outage its next try may be minutes away.
      */
     void resume(Duration now, boolean metByOthers) {
+        if (state == State.SUSPENDED && !never && !error.isEmpty()) {
+            // The last dial is older than the connection that has just ended, so its error no longer describes the peer.
+            setError("the last connection has ended");
+        }
         state = State.WAITING;
         if (metByOthers && !met) {
             due = now;

@@ -2,6 +2,7 @@ package io.fastdp.mesh.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
@@ -73,6 +74,21 @@ class ConnectionMakerTest {
 
         assertThat(maker.evaluate(START, List.of(), List.of(inbound), 1)).isEmpty();
         assertThat(evaluate(START)).hasSize(1);
+    }
+
+    @Test
+    void errorFromBeforeAnInboundConnectionIsNotReportedAfterIt() {
+        InetSocketAddress address = at("10.0.0.2", 6783);
+        maker.connect(List.of(direct("10.0.0.2", OptionalInt.empty())), false);
+        evaluate(START);
+        maker.failed(address, START, "connection refused");
+        maker.classify(address, ConnectionFailure.DIAL_REFUSED);
+        maker.evaluate(START, List.of(), List.of(new ConnectionMaker.Live(OTHER, at("10.0.0.2", 40000), false)), 1);
+
+        evaluate(START.plusSeconds(60));
+
+        assertThat(maker.pending()).map(ConnectionMaker.Pending::error).containsExactly("the last connection has ended");
+        assertThat(maker.failure(address)).contains(ConnectionFailure.OTHER);
     }
 
     @Test
