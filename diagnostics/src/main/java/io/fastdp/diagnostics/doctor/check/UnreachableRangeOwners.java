@@ -9,10 +9,13 @@ import io.fastdp.diagnostics.doctor.reading.AgentSnapshot;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.IpamReport;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -20,7 +23,8 @@ import java.util.TreeMap;
  * cluster.
  *
  * <p>{@code fastdp rmpeer} reclaims such ranges, but causes duplicate addresses if the node is still running. A finding
- * therefore advises that command only if this node tries to connect to the other node and no agent responds there.
+ * therefore advises that command only if this node tries to connect to the other node and no agent responds there,
+ * or if a running node has taken over its nickname.
  */
 final class UnreachableRangeOwners {
     private static final int MAX_LISTED = 3;
@@ -42,14 +46,27 @@ final class UnreachableRangeOwners {
                 .filter(ConnectionCheck::isUnanswered)
                 .map(ConnectionReport::address)
                 .toList();
-        return sizes.entrySet().stream()
-                .map(owner -> Finding.of(
-                                Severity.WARNING,
-                                names.get(owner.getKey()) + " is unreachable and owns " + owner.getValue()
-                                        + " addresses, which cannot be allocated",
-                                advice(owner.getKey(), lastHosts, unanswered))
-                        .identifiedBy(new Problem.Key(ProblemCode.IPAM_OWNER_UNREACHABLE, owner.getKey())))
-                .toList();
+        List<Finding> findings = new ArrayList<>();
+        sizes.forEach((peer, size) -> {
+            String name = names.get(peer);
+            String owns = " is unreachable and owns " + size + " addresses, which cannot be allocated";
+            Finding finding = hasNamesake(agent, peer, name)
+                    ? Finding.of(
+                            Severity.WARNING,
+                            name + " is running, but another peer of that name, " + peer + "," + owns,
+                            "if the host was reinstalled or replaced, run `fastdp rmpeer --gone " + peer + "`")
+                    : Finding.of(Severity.WARNING, name + owns, advice(peer, lastHosts, unanswered));
+            findings.add(finding.identifiedBy(new Problem.Key(ProblemCode.IPAM_OWNER_UNREACHABLE, peer)));
+        });
+        return findings;
+    }
+
+    /** Whether this node, or another peer to which it is connected, has the peer's nickname. */
+    private static boolean hasNamesake(AgentSnapshot agent, String peer, String nickName) {
+        return agent.router().map(RouterReport::nickName).equals(Optional.of(nickName))
+                || agent.connections().stream()
+                        .flatMap(each -> each.peer().stream())
+                        .anyMatch(each -> each.nickName().equals(nickName) && !each.name().equals(peer));
     }
 
     /** A starting agent has not reached any peer yet, and one of its first attempts may lead to this one. */
