@@ -186,6 +186,15 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 .anyMatch(each -> each.place().site() == site && !each.place().outgoing() && each.kind() == Kind.THERE);
     }
 
+    /**
+     * Returns whether the probe arrived in the local pod for which it was meant, which is the source if a Service leads back
+     * there. Other pods do not count: a bridge floods a frame for an unknown MAC address, in hairpin mode even to its sender.
+     */
+    boolean reachedTarget(TraceContext context) {
+        Optional<ContainerDevice> target = context.target().pod();
+        return target.isPresent() && reached(target.equals(context.source().pod()) ? Site.SOURCE : Site.DESTINATION);
+    }
+
     private static Optional<String> send(TraceContext.Source source, ProbePacket probe, int ttl) throws IOException {
         if (source.outside().isPresent()) {
             source.outside().get().inject(probe);

@@ -10,7 +10,6 @@ import io.fastdp.diagnostics.loss.LossCause;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.SyntheticPacket;
-import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkKernel;
@@ -66,7 +65,7 @@ final class ProbeLossReader {
             }
             if (target.pod().isPresent() && !observed.has(ProbeMatcher.Kind.ANSWER)) {
                 ContainerDevice pod = target.pod().get();
-                if (observed.reached(Site.DESTINATION) || observed.reached(Site.SOURCE)) {
+                if (observed.reachedTarget(context)) {
                     pod.call(() -> refusal(pod, context)).ifPresent(atDestination::add);
                 }
                 closed = protocol == IpProtocols.ICMP

@@ -190,9 +190,7 @@ public record Trace(
     }
 
     private boolean hasArrived() {
-        // A pod that reaches itself through a service is both source and destination.
-        return observed.reached(Site.DESTINATION)
-                || (context.source().pod().isPresent() && observed.reached(Site.SOURCE))
+        return observed.reachedTarget(context)
                 || remote.filter(RemoteTrace::arrived).isPresent();
     }
 

@@ -3,12 +3,15 @@ package io.fastdp.tests.e2e.sleeve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.CommandTable;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.NextVersion;
+import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.SleeveAndDatapathNodes;
 import io.fastdp.tests.lab.Smoke;
+import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.run.Configuration;
 import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
@@ -60,6 +63,29 @@ class SleeveOnlyIT {
         startTwo(SharedPair.PASSWORD);
 
         assertThat(nodes.agent(1).connections()).contains("encrypted ");
+    }
+
+    /**
+     * The bridge floods the probe once the agent has removed the lost host's MAC addresses, and a port in hairpin mode then
+     * returns it to its sender. A neighbour entry with an unknown address has that effect at once.
+     */
+    @Test
+    void traceToAnUnpluggedHostDoesNotArrive() {
+        startTwo();
+        Node node = nodes.lab().node(1);
+        node.run("sh", "-ec", "cd /sys/class/net; for port in vethwepl*; do bridge link set dev $port hairpin on; done")
+                .orFail();
+        TestPod client = nodes.pod(1);
+        String server = nodes.pod(2).address();
+        client.run("ip", "neigh", "replace", server, "lladdr", "02:00:00:00:00:99", "dev", client.device())
+                .orFail();
+        Lab.ip("link set %s down", nodes.lab().node(2).underlayPort());
+
+        CommandResult trace = node.fastdp("trace", client.address(), server, "tcp", "80");
+
+        assertThat(trace.output().lines().findFirst().orElse(""))
+                .as(trace::toString)
+                .contains("80/tcp: is lost");
     }
 
     @Test
