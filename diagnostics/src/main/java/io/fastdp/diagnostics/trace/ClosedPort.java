@@ -67,8 +67,8 @@ record ClosedPort(List<InetAddress> addresses, List<Integer> ports) implements J
                 : "use the port on which the server listens";
     }
 
-    /** The agent evaluates policies only on Kubernetes. Elsewhere, the translation may be that of a published port. */
+    /** Outside Kubernetes, the translation may be that of a published port. */
     private static String forwardedPort(TraceContext context) {
-        return context.policies().known() ? "the Service's targetPort" : "the target port";
+        return context.isKubernetes() ? "the Service's targetPort" : "the target port";
     }
 }

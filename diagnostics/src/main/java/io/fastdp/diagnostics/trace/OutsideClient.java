@@ -57,7 +57,7 @@ record OutsideClient(InetAddress address, Link device, Hop hop) {
                     Obstacle.Stage.SERVICE,
                     "no rule of this node forwards " + context.question().portText()
                             + " to a container, and no program listens there",
-                    context.rules().hasServices() || context.policies().known()
+                    context.isKubernetes()
                             ? "compare the port with the Service's nodePort, and check that kube-proxy runs on this node"
                             : "publish the port; if 'docker ps' shows it, compare its host address with this one"));
         }

@@ -51,6 +51,11 @@ record TraceContext(
         return new TraceContext(question, source, target, pods, host, rules, traffic, agent, here, direct);
     }
 
+    /** Whether this is a node of Kubernetes, by the rules of kube-proxy or by a verdict of the policies. */
+    boolean isKubernetes() {
+        return rules.hasServices() || policies.known();
+    }
+
     TraceContext with(Host other) {
         return new TraceContext(question, source, target, pods, other, rules, traffic, agent, policies, direct);
     }

@@ -199,7 +199,8 @@ public final class TraceFormatter {
     private String happened() {
         return switch (trace.outcome()) {
             case ANSWERED -> "arrives, and is answered after " + millis() + " ms";
-            case REFUSED_BY_END -> "arrives, but no program listens at that port";
+            // Without a ClosedPort, the destination's sockets are unknown, and a rule that rejects looks the same.
+            case REFUSED_BY_END -> "arrives, but no program listens at that port, or a firewall there rejects it";
             case ARRIVED -> trace.context().question().expectsReply() ? "arrives, but no reply comes back" : "arrives";
             case REJECTED -> "is rejected" + where();
             case LOST ->

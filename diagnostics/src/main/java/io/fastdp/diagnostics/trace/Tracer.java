@@ -124,14 +124,16 @@ public final class Tracer {
      * @throws CannotTraceException if an endpoint is unknown or ambiguous, or the source is not on this node
      */
     public Trace trace(String source, String destination, int protocol, int port) throws IOException {
-        return trace(source, destination, protocol, port, REPEATS);
+        return trace(source, destination, protocol, port, REPEATS, Stopwatch.createStarted());
     }
 
-    private Trace trace(String source, String destination, int protocol, int port, int repeats) throws IOException {
-        Stopwatch reading = Stopwatch.createStarted();
+    /** @param reading runs since this node began to read its state, which for a DNS query was in the enclosing trace */
+    private Trace trace(String source, String destination, int protocol, int port, int repeats, Stopwatch reading)
+            throws IOException {
         try (TraceContextReader reader = new TraceContextReader(kernel, agent, directory, defaults)) {
             Endpoint named = reader.sourceOrOutsideClient(source, destination);
-            NameStep.Result lookup = reader.destination(destination, named, server -> traceQuery(source, server));
+            NameStep.Result lookup =
+                    reader.destination(destination, named, server -> traceQuery(source, server, reading));
             Endpoint to = lookup.destination();
             Endpoint from = reader.withRoutedAddress(named, to);
             TracedConnection question = new TracedConnection(from.address(), to.address(), protocol, port);
@@ -180,13 +182,19 @@ public final class Tracer {
             boolean isOutdated =
                     repeats > 0 && !trace.agrees() && !isSamePath(read, reader.read(question, from, to, chosen));
             return isOutdated
-                    ? trace(source, destination, protocol, port, repeats - 1)
+                    ? trace(source, destination, protocol, port, repeats - 1, Stopwatch.createStarted())
                     : trace.with(Obstacles.of(lookup, trace, reader, kernel));
         }
     }
 
-    private Trace traceQuery(String source, InetAddress nameServer) throws IOException {
-        return trace(source, InetAddresses.toAddrString(nameServer), IpProtocols.UDP, ContainerResolver.DNS_PORT, 0);
+    private Trace traceQuery(String source, InetAddress nameServer, Stopwatch reading) throws IOException {
+        return trace(
+                source,
+                InetAddresses.toAddrString(nameServer),
+                IpProtocols.UDP,
+                ContainerResolver.DNS_PORT,
+                0,
+                reading);
     }
 
     /** Whether the host has masqueraded a probe, which therefore takes the tunnel. */
