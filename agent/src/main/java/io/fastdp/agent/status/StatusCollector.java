@@ -96,7 +96,10 @@ public record StatusCollector(
                                     && bridge.addresses().contains(Ipv6Range.ipv4Of(each)))
                             .toList();
             if (!derived.isEmpty() && derived.stream().noneMatch(range::isDerived)) {
-                lines.add(state.links().to(peer).map(it -> it.peer().displayName()).orElse(peer.toString()) + " has "
+                lines.add(state.links()
+                                .to(peer)
+                                .map(it -> it.peer().displayName())
+                                .orElse(peer.toString()) + " has "
                         + InetAddresses.toAddrString(derived.get(0)) + ", which is not in " + range.prefix()
                         + ": --ipalloc-range6 must be the same on all nodes");
             }

@@ -114,7 +114,12 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
         boolean onlySleeve = neighbour.excluded().isPresent() && neighbour.carrier() == Carrier.SLEEVE;
         int mtu = neighbour.sleeve().mtu();
         return onlySleeve && mtu > 0 && mtu < UNKNOWN
-                ? Optional.of(new Limit(mtu, peer, false, false, () -> "path to " + neighbour.peer().displayName() + " over sleeve"))
+                ? Optional.of(new Limit(
+                        mtu,
+                        peer,
+                        false,
+                        false,
+                        () -> "path to " + neighbour.peer().displayName() + " over sleeve"))
                 : Optional.empty();
     }
 

@@ -191,8 +191,9 @@ public final class LocalEndpointWatch implements Closeable {
                 view.onPortGone(link.index()).forEach(listener::post);
                 alarmIf(watch.isMissed(link));
             }
-            case RouteEvent.PortChanged(Link link, _) -> watch.onPort(link);
-            case RouteEvent.PortLeft(LinkIndex port, _) -> view.onPortGone(port).forEach(listener::post);
+            case RouteEvent.PortChanged(Link link, var _) -> watch.onPort(link);
+            case RouteEvent.PortLeft(LinkIndex port, var _) ->
+                view.onPortGone(port).forEach(listener::post);
             case RouteEvent.AddressChanged(var address, boolean present) -> {
                 view.onAddress(address, present).ifPresent(listener::post);
                 alarmIf(!present && address.link().equals(bridge));

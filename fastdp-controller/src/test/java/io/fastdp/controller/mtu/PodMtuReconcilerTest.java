@@ -76,8 +76,7 @@ class PodMtuReconcilerTest {
         look(keeper, 2);
 
         assertThat(keeper.current().mtu()).isEqualTo(1376);
-        assertThat(keeper.current().why())
-                .isEqualTo("node3 runs Weave Net, whose containers use this MTU");
+        assertThat(keeper.current().why()).isEqualTo("node3 runs Weave Net, whose containers use this MTU");
     }
 
     @Test

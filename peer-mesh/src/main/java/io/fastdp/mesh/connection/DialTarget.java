@@ -74,7 +74,8 @@ final class DialTarget {
      */
     void resume(Duration now, boolean metByOthers) {
         if (state == State.SUSPENDED && !never && !error.isEmpty()) {
-            // The last dial is older than the connection that has just ended, so its error no longer describes the peer.
+            // The last dial is older than the connection that has just ended, so its error no longer describes the
+            // peer.
             setError("the last connection has ended");
         }
         state = State.WAITING;

@@ -87,7 +87,9 @@ class ConnectionMakerTest {
 
         evaluate(START.plusSeconds(60));
 
-        assertThat(maker.pending()).map(ConnectionMaker.Pending::error).containsExactly("the last connection has ended");
+        assertThat(maker.pending())
+                .map(ConnectionMaker.Pending::error)
+                .containsExactly("the last connection has ended");
         assertThat(maker.failure(address)).contains(ConnectionFailure.OTHER);
     }
 

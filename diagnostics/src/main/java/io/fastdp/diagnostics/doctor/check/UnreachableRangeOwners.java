@@ -66,7 +66,8 @@ final class UnreachableRangeOwners {
         return agent.router().map(RouterReport::nickName).equals(Optional.of(nickName))
                 || agent.connections().stream()
                         .flatMap(each -> each.peer().stream())
-                        .anyMatch(each -> each.nickName().equals(nickName) && !each.name().equals(peer));
+                        .anyMatch(each ->
+                                each.nickName().equals(nickName) && !each.name().equals(peer));
     }
 
     /** A starting agent has not reached any peer yet, and one of its first attempts may lead to this one. */

@@ -33,7 +33,8 @@ class UnreachableRangeOwnersTest {
 
     @Test
     void forThePeerThatAReplacedHostUsedToBe() {
-        node.connections = List.of(SimulatedReadings.connection("established", "fastdp 00:00:00:00:00:22(node02)", "{}"));
+        node.connections =
+                List.of(SimulatedReadings.connection("established", "fastdp 00:00:00:00:00:22(node02)", "{}"));
 
         assertThat(advice())
                 .isEqualTo("if the host was reinstalled or replaced, run 'fastdp rmpeer --gone " + PEER + "'");

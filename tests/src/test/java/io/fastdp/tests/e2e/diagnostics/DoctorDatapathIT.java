@@ -62,8 +62,7 @@ class DoctorDatapathIT {
             assertThat(doctor(node)).startsWith(DoctorRuns.HEALTHY);
 
             pair.blockVxlan(List.of("ingress"));
-            awaitFinding(
-                    node, "ESP (IP protocol 50) from node02 reaches this host but is dropped here");
+            awaitFinding(node, "ESP (IP protocol 50) from node02 reaches this host but is dropped here");
         }
     }
 

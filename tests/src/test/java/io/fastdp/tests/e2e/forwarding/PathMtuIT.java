@@ -120,8 +120,7 @@ class PathMtuIT {
 
             assertThat(fullSize(second, pods.get(0), 1350)).isTrue();
             assertThat(ping(second, pods.get(0), 1450).errors()).contains("mtu=1350");
-            awaitStatus(
-                    cluster.agent(2), "PodMTU: 1350 (node01 sets the limit; its status says why)");
+            awaitStatus(cluster.agent(2), "PodMTU: 1350 (node01 sets the limit; its status says why)");
             awaitStatus(cluster.agent(1), "PodMTU: 1350 (path to node03 over VXLAN)");
         }
     }
