@@ -38,6 +38,6 @@ class MembershipAdviceTest {
         assertThat(note.stream())
                 .as(who)
                 .hasSize(isNamed ? 1 : 0)
-                .allMatch(each -> each.what().endsWith(": other(b) at 192.0.2.2"));
+                .allMatch(each -> each.what().endsWith(": b (peer other at 192.0.2.2)"));
     }
 }
