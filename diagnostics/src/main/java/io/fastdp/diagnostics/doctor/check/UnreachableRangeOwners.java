@@ -48,7 +48,7 @@ final class UnreachableRangeOwners {
                 .toList();
         List<Finding> findings = new ArrayList<>();
         sizes.forEach((peer, size) -> {
-            String name = names.get(peer);
+            String name = names.getOrDefault(peer, peer);
             String owns = " is unreachable and owns " + size + " addresses, which cannot be allocated";
             Finding finding = hasNamesake(agent, peer, name)
                     ? Finding.of(
