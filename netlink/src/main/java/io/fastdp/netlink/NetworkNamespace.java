@@ -50,7 +50,7 @@ public final class NetworkNamespace implements Closeable {
         try {
             DatagramChannel.open().close();
         } catch (IOException _) {
-            // Namespaces work all the same, and whoever needs a socket gets this error too.
+            // Namespaces do not need this socket, and any caller that opens one gets the same error.
         }
     }
 
