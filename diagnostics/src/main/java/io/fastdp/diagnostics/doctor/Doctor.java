@@ -158,7 +158,7 @@ public final class Doctor {
         end.report().ifPresent(report -> external.addAll(Checks.advice(report, ends)));
         external.addAll(TunnelRouteCheck.of(filter.tunnelRoutes(), end.stableConnections()));
         drops.ifPresent(watch -> external.addAll(dropFindings(scan, watch, ends)));
-        CpuLoad cpuLoad = load.end(scan.hasTimedOut());
+        CpuLoad cpuLoad = load.end(scan);
         NodeReadings readings = new NodeReadings(
                 end,
                 service,

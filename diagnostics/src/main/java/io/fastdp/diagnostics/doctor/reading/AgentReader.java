@@ -155,7 +155,7 @@ public final class AgentReader {
 
     private AgentSnapshot.State stateWithoutListener(AgentProcess process) {
         boolean starts =
-                process.age().compareTo(STARTUP_TIME) < 0 || load.end(false).isAgentSlow();
+                process.age().compareTo(STARTUP_TIME) < 0 || load.isAgentSlow();
         if (!starts) {
             return AgentSnapshot.State.NOT_LISTENING;
         }
@@ -171,7 +171,7 @@ public final class AgentReader {
         Optional<AgentProcess> now = load.agent();
         boolean hangs =
                 atTimeout.isPresent() && now.isPresent() && now.get().isStuckSince(atTimeout.get()) && !hasResponded;
-        if (hangs && !load.end(false).isAgentSlow()) {
+        if (hangs && !load.isAgentSlow()) {
             return AgentSnapshot.State.HUNG;
         }
         scan.markUnknown("agent", DoctorScan.TIMED_OUT);

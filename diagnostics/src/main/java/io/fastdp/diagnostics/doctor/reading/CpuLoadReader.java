@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 
 /**
  * Measures the CPU load and the agent's scheduling delays during one run of {@code fastdp doctor}. The measurement
@@ -13,8 +14,10 @@ import java.util.Optional;
 public final class CpuLoadReader {
     private static final Duration SAMPLE_TIME = Duration.ofMillis(500);
 
-    /** An overload must be confirmed by this many further samples. */
-    private static final int CONFIRMATIONS = 2;
+    /** The limits on the number of consecutive samples that must confirm an overload. */
+    private static final int MIN_SAMPLES = 2;
+
+    private static final int MAX_SAMPLES = 20;
 
     private final Optional<Path> process;
     private final Optional<AgentProcess> before;
@@ -38,25 +41,39 @@ public final class CpuLoadReader {
         return process.or(AgentProcess::folder).flatMap(AgentProcess::read);
     }
 
+    /** Whether the agent has mostly waited for a CPU since the scan began. */
+    boolean isAgentSlow() {
+        return sinceBegin(false).isAgentSlow();
+    }
+
+    /** Returns the load since the scan began. If it looks like an overload, this takes up to half of the remaining time. */
+    public CpuLoad end(DoctorScan scan) {
+        return confirmed(sinceBegin(scan.hasTimedOut()), scan.remaining(), CpuLoadReader::idleWithoutStarts);
+    }
+
     /**
-     * Returns the load since the scan began.
-     *
-     * @param late whether any part of the scan timed out
+     * Samples the idle fraction until the overload ends or has lasted long enough. A burst of a few seconds is not an
+     * overload: a container's start causes one, and so does the doctor of another node that shares these CPUs.
      */
-    public CpuLoad end(boolean late) {
+    static CpuLoad confirmed(CpuLoad suspected, Duration remaining, DoubleSupplier idle) {
+        int samples = Math.clamp(remaining.dividedBy(2).dividedBy(SAMPLE_TIME), MIN_SAMPLES, MAX_SAMPLES);
+        CpuLoad load = suspected;
+        for (int sample = 0; sample < samples && load.isOverload(); sample++) {
+            load = load.withIdle(idle.getAsDouble());
+        }
+        return load;
+    }
+
+    private CpuLoad sinceBegin(boolean late) {
         Optional<AgentProcess> after = before.flatMap(agent -> agent());
         CpuTimes.Shares shares = CpuTimes.read().since(cpuTimes);
-        CpuLoad load = new CpuLoad(
+        return new CpuLoad(
                 shares.idle(),
                 shares.stolen(),
                 late,
                 after.map(agent -> agent.ranSince(before.get())).orElse(Duration.ZERO),
                 after.map(agent -> agent.waitedSince(before.get())).orElse(Duration.ZERO),
                 process.filter(AgentProcess::isThrottled).isPresent());
-        for (int sample = 0; sample < CONFIRMATIONS && load.isOverload(); sample++) {
-            load = load.withIdle(idleWithoutStarts());
-        }
-        return load;
     }
 
     /**

@@ -72,7 +72,7 @@ public final class DoctorScan {
 
     /** Waits for a part, for callers that handle each failure differently. A timeout does not cancel the task. */
     <T> T await(FutureTask<T> task) throws TimeoutException, ExecutionException {
-        long left = Math.min(timeout.part().toNanos(), timeout.scan().toNanos() - elapsedNanos());
+        long left = Math.min(timeout.part().toNanos(), remaining().toNanos());
         try {
             return task.get(Math.max(MIN_TIMEOUT.toNanos(), left), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -99,6 +99,11 @@ public final class DoctorScan {
         return Duration.ofNanos(elapsedNanos());
     }
 
+    /** The time until the deadline, which is negative after it. */
+    Duration remaining() {
+        return timeout.scan().minus(elapsed());
+    }
+
     private long elapsedNanos() {
         return System.nanoTime() - start;
     }
@@ -112,7 +117,7 @@ public final class DoctorScan {
     }
 
     /** Whether any part timed out, or a request that it sent. */
-    public boolean hasTimedOut() {
+    boolean hasTimedOut() {
         return hasRequestTimedOut || unseen.containsKey(TIMED_OUT);
     }
 
