@@ -154,8 +154,7 @@ public final class AgentReader {
     }
 
     private AgentSnapshot.State stateWithoutListener(AgentProcess process) {
-        boolean starts =
-                process.age().compareTo(STARTUP_TIME) < 0 || load.isAgentSlow();
+        boolean starts = process.age().compareTo(STARTUP_TIME) < 0 || load.isAgentSlow();
         if (!starts) {
             return AgentSnapshot.State.NOT_LISTENING;
         }

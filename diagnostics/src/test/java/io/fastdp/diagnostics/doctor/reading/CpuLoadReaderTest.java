@@ -9,13 +9,14 @@ import java.time.Duration;
 import java.util.PrimitiveIterator;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.DoubleStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CpuLoadReaderTest {
-    private static final CpuLoad SUSPECTED = new CpuLoad(0, 0, false, Duration.ofMillis(100), Duration.ofSeconds(2), false);
+    private static final CpuLoad SUSPECTED =
+            new CpuLoad(0, 0, false, Duration.ofMillis(100), Duration.ofSeconds(2), false);
 
     @Test
     void timeOfStartsCountsAsIdle() {
@@ -30,7 +31,9 @@ class CpuLoadReaderTest {
     void burstOfThreeSecondsIsNoOverload() {
         PrimitiveIterator.OfDouble idle = DoubleStream.of(0, 0, 0, 0, 0, 0, 0.9).iterator();
 
-        assertThat(CpuLoadReader.confirmed(SUSPECTED, Duration.ofSeconds(7), idle::nextDouble).isOverload()).isFalse();
+        assertThat(CpuLoadReader.confirmed(SUSPECTED, Duration.ofSeconds(7), idle::nextDouble)
+                        .isOverload())
+                .isFalse();
     }
 
     @ParameterizedTest
