@@ -1,6 +1,5 @@
 package io.fastdp.agent.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fastdp.agent.status.AgentControl;
@@ -81,7 +80,7 @@ final class PeerRpcHandler {
 
     private static JsonField arguments(ApiRequest request) {
         try {
-            return JsonField.parse(request.first("arguments").orElse("{}").getBytes(UTF_8));
+            return JsonField.parse(request.first("arguments").orElse("{}"));
         } catch (IOException e) {
             throw new IllegalArgumentException("\"arguments\" is not a JSON object: " + e.getMessage(), e);
         }

@@ -1,6 +1,5 @@
 package io.fastdp.agent.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.StatusBuilder;
@@ -119,7 +118,7 @@ class MulticastHandlerTest {
     void theJsonHasAllThatTheTextShows(String parameter, String value) throws IOException {
         ApiResponse json = get(parameter, value, "json", "true");
 
-        GroupListing read = JsonField.parse(json.body().getBytes(UTF_8)).as(GroupListing.class);
+        GroupListing read = JsonField.parse(json.body()).as(GroupListing.class);
 
         assertThat(json.contentType()).isEqualTo("application/json");
         assertThat(GroupListingText.of(read, false))

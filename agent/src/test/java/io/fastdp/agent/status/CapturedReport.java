@@ -36,8 +36,7 @@ public final class CapturedReport {
     /** The captured report as it is, without derived codes. */
     public static AgentReport report(int node) {
         try {
-            return JsonField.parse(golden("node" + node + "-report").getBytes(StandardCharsets.UTF_8))
-                    .as(AgentReport.class);
+            return JsonField.parse(golden("node" + node + "-report")).as(AgentReport.class);
         } catch (IOException e) {
             throw new AssertionError(e);
         }

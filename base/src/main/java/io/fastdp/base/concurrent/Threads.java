@@ -17,9 +17,7 @@ public final class Threads {
 
     /** Creates a thread without starting it. */
     public static Thread of(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().unstarted(task);
     }
 
     /** Starts a thread. */

@@ -1,5 +1,7 @@
 package io.fastdp.base.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.collect.Iterables;
@@ -55,6 +57,11 @@ public final class JsonField {
     /** Parses a JSON object. */
     public static JsonField parse(byte[] json) throws IOException {
         return root(Json.read(json));
+    }
+
+    /** Parses a JSON object. */
+    public static JsonField parse(String json) throws IOException {
+        return parse(json.getBytes(UTF_8));
     }
 
     /** Returns a member of this object. Never throws: the member is missing if this is not an object. */

@@ -1,6 +1,5 @@
 package io.fastdp.base.json;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class JsonFieldTest {
     private static JsonField parse(String json) throws IOException {
-        return JsonField.parse(json.replace('\'', '"').getBytes(UTF_8));
+        return JsonField.parse(json.replace('\'', '"'));
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.http.HttpReply;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -85,8 +86,7 @@ public final class AgentNameLookup {
 
     private static Optional<List<Entry>> liveEntries(String body) throws IOException {
         // The page is an array, or null.
-        JsonField all =
-                JsonField.parse(("{\"names\":" + body + "}").getBytes(UTF_8)).get("names");
+        JsonField all = JsonField.root(Json.readStrict(body));
         return Optional.of(all.listOrEmpty().stream()
                 .filter(each -> each.get("Tombstone").longValue() == 0)
                 .map(each -> new Entry(

@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.report;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonField;
@@ -65,7 +64,7 @@ public record PolicyExplanation(
 
     private static <T> T read(String json, Function<JsonField, T> reader) throws IOException {
         try {
-            return reader.apply(JsonField.parse(json.getBytes(UTF_8)));
+            return reader.apply(JsonField.parse(json));
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.report;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Doubles;
 import io.fastdp.base.json.JsonField;
@@ -60,7 +59,7 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
      * @throws IOException if the text is not JSON, or a {@link MalformedException}
      */
     public static AgentReport parse(String json) throws IOException {
-        JsonField root = JsonField.parse(json.getBytes(UTF_8));
+        JsonField root = JsonField.parse(json);
         try {
             if (!root.has("Problems")) {
                 return withCodes(root).as(AgentReport.class);
@@ -109,7 +108,7 @@ public record ReportReader(String address, Pages agent) implements StatusSource 
     public static Optional<IpamReport.Status> ipamStatus(Pages agent) throws IOException {
         String body = agent.get(PATH);
         // Weave Net answers 404 unless the request has an Accept header.
-        JsonField root = body.startsWith("{") ? JsonField.parse(body.getBytes(UTF_8)) : JsonField.root(Map.of());
+        JsonField root = body.startsWith("{") ? JsonField.parse(body) : JsonField.root(Map.of());
         if (!root.has("Problems")) {
             return WeaveNetText.ipamStatus(agent.get("/status"));
         }

@@ -9,7 +9,6 @@ import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.mesh.peer.PeerId;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -84,7 +83,7 @@ public record RpcResult(PeerId peer, Outcome outcome, Detail detail, String reas
         if (outcome != Outcome.ANSWERED) {
             throw new IOException(reason);
         }
-        return kind.readResponse(JsonField.parse(json.getBytes(StandardCharsets.UTF_8)));
+        return kind.readResponse(JsonField.parse(json));
     }
 
     /** Returns the JSON of an {@link Entry}. The response is already JSON, so it is embedded without parsing. */

@@ -12,7 +12,6 @@ import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,8 +37,7 @@ public final class ForwardedPorts {
      * @param explanation the agent's response in JSON, which has the addresses
      */
     public static boolean isForwarded(NetlinkKernel kernel, String explanation) throws IOException {
-        Explanation asked =
-                JsonField.parse(explanation.getBytes(StandardCharsets.UTF_8)).asLenient(Explanation.class);
+        Explanation asked = JsonField.parse(explanation).asLenient(Explanation.class);
         Matcher port = PORT.matcher(asked.port());
         if (!port.matches()
                 || asked.source().address().isEmpty()

@@ -6,7 +6,6 @@ import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 
 /** Passes the records of an {@link RpcKind} through JSON text. */
 public final class RpcFormats {
@@ -14,7 +13,7 @@ public final class RpcFormats {
 
     public static JsonField parse(String json) {
         try {
-            return JsonField.parse(json.getBytes(StandardCharsets.UTF_8));
+            return JsonField.parse(json);
         } catch (IOException e) {
             throw new AssertionError(json, e);
         }

@@ -2,8 +2,7 @@ package io.fastdp.controller.membership;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.mesh.gossip.ComparedGossiper;
@@ -72,9 +71,8 @@ final class MemberGossip implements ComparedGossiper {
     @Override
     public Optional<GossipData> onGossip(byte[] payload) {
         try {
-            return parts(
-                    members.merge(JsonField.parse(payload).as(Message.class).members()));
-        } catch (IOException | JsonFieldException e) {
+            return parts(members.merge(Json.read(payload, Message.class).members()));
+        } catch (IOException e) {
             // The neighbour may only have relayed it, so its connection stays.
             LOG.debug("Ignored a message on channel {}: {}", CHANNEL, e.getMessage());
             return Optional.empty();

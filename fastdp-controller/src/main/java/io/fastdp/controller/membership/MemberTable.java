@@ -7,8 +7,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.mesh.peer.PeerName;
@@ -108,12 +107,7 @@ final class MemberTable {
     }
 
     static MemberTable decode(byte[] json, PeerName self, InstantSource clock) throws IOException {
-        Saved saved;
-        try {
-            saved = JsonField.parse(json).as(Saved.class);
-        } catch (JsonFieldException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        Saved saved = Json.read(json, Saved.class);
         if (saved.version() != VERSION) {
             throw new IOException("this release cannot read version " + saved.version() + " of its format");
         }

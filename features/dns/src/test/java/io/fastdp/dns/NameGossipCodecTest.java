@@ -8,7 +8,6 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.ProtocolException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -23,9 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NameGossipCodecTest {
     static List<Map<String, Object>> recorded() throws IOException {
         String all = Files.readString(Path.of("src/test/resources/vectors/nameserver.json"));
-        return JsonField.parse(("{\"all\":" + all + "}").getBytes(StandardCharsets.UTF_8))
-                .get("all")
-                .list(JsonField::members);
+        return JsonField.parse(("{\"all\":" + all + "}")).get("all").list(JsonField::members);
     }
 
     @ParameterizedTest

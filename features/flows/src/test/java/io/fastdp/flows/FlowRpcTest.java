@@ -4,7 +4,6 @@ import static com.google.common.net.InetAddresses.forString;
 import static io.fastdp.flows.history.Rows.allowed;
 import static io.fastdp.flows.history.Rows.app;
 import static io.fastdp.flows.history.Rows.history;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.JsonField;
@@ -48,7 +47,7 @@ class FlowRpcTest {
             String json = JsonWriter.compact(handler.handle(PeerName.of(1), FlowRpc.KIND.readRequest(arguments)));
             sizes.add(json.length());
             return List.of(new RpcResult.Entry(
-                    "p", "a", RpcResult.Outcome.ANSWERED, Optional.empty(), "", JsonField.parse(json.getBytes(UTF_8))));
+                    "p", "a", RpcResult.Outcome.ANSWERED, Optional.empty(), "", JsonField.parse(json)));
         };
 
         assertThat(ClusterHistory.merge(

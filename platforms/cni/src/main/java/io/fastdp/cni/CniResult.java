@@ -202,8 +202,8 @@ record CniResult(
     private Address address(Ip ip, CniVersion version, int firstIndex) {
         int inPod = Iterables.indexOf(interfaces, link -> !link.sandbox().isEmpty());
         return new Address(
-                Optional.of(ip.isIpv6() ? "6" : "4").filter(any -> version.isBefore(CniVersion.V1_0_0)),
-                Optional.of(inPod).filter(index -> index >= 0).map(index -> firstIndex + index),
+                version.isBefore(CniVersion.V1_0_0) ? Optional.of(ip.isIpv6() ? "6" : "4") : Optional.empty(),
+                inPod >= 0 ? Optional.of(firstIndex + inPod) : Optional.empty(),
                 Ip.text(ip.address()),
                 ip.gateway());
     }

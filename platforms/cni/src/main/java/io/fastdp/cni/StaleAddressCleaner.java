@@ -66,7 +66,6 @@ public final class StaleAddressCleaner implements Closeable {
         String bootId = BootId.read();
         String previousBootId = "";
         try {
-
             previousBootId =
                     Files.exists(bootIdFile) ? Files.readString(bootIdFile).strip() : "";
         } catch (IOException e) {
@@ -84,7 +83,7 @@ public final class StaleAddressCleaner implements Closeable {
 
     private void run() {
         try {
-            Thread.sleep(gracePeriod.toMillis());
+            Thread.sleep(gracePeriod);
             releaseStale();
             saveBootId();
         } catch (InterruptedException e) {

@@ -2,6 +2,7 @@ package io.fastdp.docker;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.http.HttpCall;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import java.io.Closeable;
@@ -100,16 +101,12 @@ public final class DockerApi {
 
     private <T> Optional<T> object(String path, Class<T> type) throws IOException {
         Optional<String> body = request("GET", path);
-        return body.isPresent() ? Optional.of(parse(body.get()).asLenient(type)) : Optional.empty();
+        return body.isPresent() ? Optional.of(JsonField.parse(body.get()).asLenient(type)) : Optional.empty();
     }
 
     private <T> List<T> list(String path, Class<T> type) throws IOException {
         String body = request("GET", path).orElseThrow(() -> new IOException("Docker returned 404 for " + path));
-        return parse("{\"all\":" + body + "}").get("all").asLenientList(type);
-    }
-
-    private static JsonField parse(String json) throws IOException {
-        return JsonField.parse(json.getBytes(StandardCharsets.UTF_8));
+        return JsonField.root(Json.readStrict(body)).asLenientList(type);
     }
 
     private Optional<String> request(String method, String path) throws IOException {
@@ -159,7 +156,7 @@ public final class DockerApi {
          */
         Event next() throws IOException {
             try {
-                return parse(call.readLine()).asLenient(Event.class);
+                return JsonField.parse(call.readLine()).asLenient(Event.class);
             } catch (EOFException e) {
                 throw new EOFException(CLOSED);
             }

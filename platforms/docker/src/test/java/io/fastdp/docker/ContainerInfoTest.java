@@ -1,6 +1,5 @@
 package io.fastdp.docker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ContainerInfoTest {
     static JsonField json(String members) throws IOException {
-        return JsonField.parse(("{" + members + "}").replace('\'', '"').getBytes(UTF_8));
+        return JsonField.parse(("{" + members + "}").replace('\'', '"'));
     }
 
     private static ContainerInfo read(String members) throws IOException {

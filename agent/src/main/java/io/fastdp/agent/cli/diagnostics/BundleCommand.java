@@ -218,7 +218,7 @@ public final class BundleCommand {
     /** If the agent does not answer, the size is unknown, and the bundle tries to get everything. */
     private boolean isLargeCluster(Duration timeout) {
         try {
-            JsonField report = JsonField.parse(page(ReportReader.PATH, timeout).getBytes(UTF_8));
+            JsonField report = JsonField.parse(page(ReportReader.PATH, timeout));
             return report.get("Router").get("UnicastRoutes").listOrEmpty().size() > ReportReader.MAX_NODES_WITH_TABLES;
         } catch (IOException e) {
             return false;

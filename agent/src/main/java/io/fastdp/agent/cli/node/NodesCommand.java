@@ -14,7 +14,6 @@ import io.fastdp.feature.cli.Option;
 import io.fastdp.feature.cli.UsageException;
 import io.fastdp.feature.client.AgentClient;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
@@ -32,8 +31,7 @@ public record NodesCommand(AgentClient agent, Console console) {
             throw new IOException(reply.body().strip());
         }
         try {
-            return JsonField.parse(reply.body().getBytes(StandardCharsets.UTF_8))
-                    .as(NodeTable.class);
+            return JsonField.parse(reply.body()).as(NodeTable.class);
         } catch (JsonFieldException e) {
             throw new IOException("the agent's response is malformed: " + e.getMessage(), e);
         }

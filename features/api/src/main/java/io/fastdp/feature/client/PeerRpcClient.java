@@ -1,6 +1,5 @@
 package io.fastdp.feature.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
@@ -37,8 +36,6 @@ public record PeerRpcClient(AgentClient agent) implements RpcClient {
         if (!reply.isSuccess()) {
             throw new IOException(reply.body().strip());
         }
-        return JsonField.parse(reply.body().getBytes(UTF_8))
-                .asLenient(Results.class)
-                .answers();
+        return JsonField.parse(reply.body()).asLenient(Results.class).answers();
     }
 }

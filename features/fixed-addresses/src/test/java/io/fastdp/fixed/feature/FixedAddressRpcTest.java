@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +16,7 @@ class FixedAddressRpcTest {
                 "replaced":[{"namespace":"shop","name":"db-0","uid":"old"}]}""";
         var kind = FixedAddressRpc.KIND;
 
-        var request = kind.readRequest(JsonField.parse(text.getBytes(StandardCharsets.UTF_8)));
+        var request = kind.readRequest(JsonField.parse(text));
 
         assertThat(kind.name()).isEqualTo("confirm-fixed-address");
         assertThat(JsonWriter.compact(kind.arguments(request))).isEqualTo(text);

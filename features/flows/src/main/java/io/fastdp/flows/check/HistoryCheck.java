@@ -1,6 +1,5 @@
 package io.fastdp.flows.check;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
@@ -171,8 +170,7 @@ public record HistoryCheck(Coverage coverage, int flows, List<Blocked> blocked, 
         if (!isJson) {
             return isWorse ? text() + present : present + text();
         }
-        Map<String, Object> all =
-                new LinkedHashMap<>(JsonField.parse(present.getBytes(UTF_8)).members());
+        Map<String, Object> all = new LinkedHashMap<>(JsonField.parse(present).members());
         if (isWorse) {
             all.put("verdict", verdict().toString());
         }

@@ -1,6 +1,5 @@
 package io.fastdp.flows.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
@@ -149,6 +148,6 @@ public record HistorySource(AgentClient agent, Arguments options, InputStream st
             throw new IOException(
                     "the agent's report is unavailable: " + reply.body().strip());
         }
-        return JsonField.parse(reply.body().getBytes(UTF_8)).asLenient(AgentReport.class);
+        return JsonField.parse(reply.body()).asLenient(AgentReport.class);
     }
 }

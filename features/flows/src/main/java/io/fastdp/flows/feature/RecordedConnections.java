@@ -21,7 +21,6 @@ import io.fastdp.policy.feature.ConnectionHistory;
 import io.fastdp.policy.model.Policy;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -97,7 +96,7 @@ public final class RecordedConnections implements ConnectionHistory {
 
     private static RowJudge.Cuts cuts(Agent agent, byte[] rows) throws IOException {
         String answer = agent.judge(Base64.getUrlEncoder().encodeToString(rows));
-        JsonField json = JsonField.parse(answer.getBytes(StandardCharsets.UTF_8));
+        JsonField json = JsonField.parse(answer);
         if (!json.has("cuts")) {
             throw new IOException("the agent has not judged the flow history");
         }

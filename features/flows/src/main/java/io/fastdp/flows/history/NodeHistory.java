@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.io.ByteStreams;
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonRecord;
@@ -205,7 +206,7 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> r
             String text = in.readUTF();
             Parsed parsed = known.get(text);
             if (parsed == null) {
-                JsonField json = JsonField.parse(text.getBytes(UTF_8));
+                JsonField json = JsonField.parse(text);
                 FlowEnd end = json.as(FlowEnd.class).shared();
                 parsed = new Parsed(
                         new Entry(end, json.get(REFUSAL).optional(it -> it.as(Refusal.class))), json.has(RUNNING));
@@ -262,11 +263,7 @@ public record NodeHistory(Header header, List<FlowEnd> workloads, Set<FlowEnd> r
         out.writeUTF(JsonWriter.compact(value));
     }
 
-    public static <T> T readJson(DataInput in, Class<T> type) throws IOException {
-        try {
-            return JsonField.parse(in.readUTF().getBytes(UTF_8)).as(type);
-        } catch (JsonFieldException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+    public static <T extends JsonRecord> T readJson(DataInput in, Class<T> type) throws IOException {
+        return Json.read(in.readUTF().getBytes(UTF_8), type);
     }
 }

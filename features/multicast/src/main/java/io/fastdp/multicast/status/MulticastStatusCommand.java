@@ -1,6 +1,5 @@
 package io.fastdp.multicast.status;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.http.HttpReply;
@@ -70,7 +69,7 @@ public final class MulticastStatusCommand {
 
     private static GroupListing parse(HttpReply reply) throws IOException {
         try {
-            return JsonField.parse(reply.body().getBytes(UTF_8)).as(GroupListing.class);
+            return JsonField.parse(reply.body()).as(GroupListing.class);
         } catch (IllegalArgumentException e) {
             throw new IOException("the agent's list of groups cannot be read: " + e.getMessage(), e);
         }

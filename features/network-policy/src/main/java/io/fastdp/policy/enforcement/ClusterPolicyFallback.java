@@ -1,6 +1,5 @@
 package io.fastdp.policy.enforcement;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.base.json.JsonField;
 import io.fastdp.kubernetes.watch.ClusterObject;
@@ -47,7 +46,7 @@ final class ClusterPolicyFallback implements WatchListener {
         this.isUsable = saved.isPresent();
         for (String line : saved.orElse(ClusterPolicySources.NONE).lines()) {
             try {
-                ClusterObject policy = ClusterObject.of(JsonField.parse(line.getBytes(UTF_8)));
+                ClusterObject policy = ClusterObject.of(JsonField.parse(line));
                 unconfirmed.put(policy.name(), policy);
             } catch (IOException e) {
                 throw new UncheckedIOException("a saved cluster policy is not JSON, although its checksum is right", e);

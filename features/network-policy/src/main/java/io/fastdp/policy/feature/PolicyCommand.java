@@ -20,7 +20,6 @@ import io.fastdp.policy.explain.Verdict;
 import io.fastdp.policy.manifest.PolicyFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -217,11 +216,8 @@ public final class PolicyCommand {
     }
 
     private static Verdict verdictOf(String answer, boolean isJson) throws IOException {
-        String verdict = isJson
-                ? JsonField.parse(answer.getBytes(StandardCharsets.UTF_8))
-                        .asLenient(Answer.class)
-                        .verdict()
-                : answer.replaceFirst("(?s):.*", "");
+        String verdict =
+                isJson ? JsonField.parse(answer).asLenient(Answer.class).verdict() : answer.replaceFirst("(?s):.*", "");
         return Stream.of(Verdict.values())
                 .filter(each -> each.toString().equals(verdict))
                 .findFirst()

@@ -80,7 +80,7 @@ final class PolicyUpload {
 
     /** Parses a list as printed by {@code kubectl get networkpolicies -o json}. */
     private static List<Policy> parse(String json) throws IOException {
-        ObjectList list = JsonField.parse(json.getBytes(StandardCharsets.UTF_8)).asLenient(ObjectList.class);
+        ObjectList list = JsonField.parse(json).asLenient(ObjectList.class);
         return list.itemsAs(JsonField.class).stream().map(PolicyUpload::policy).toList();
     }
 
@@ -95,7 +95,7 @@ final class PolicyUpload {
             if (all.length > MAX_UNPACKED_BYTES || line.length() > MAX_LINE_BYTES) {
                 throw new IllegalArgumentException("parameter \"" + PACKED + "\" is too large");
             }
-            policies.add(policy(JsonField.parse(line.getBytes(StandardCharsets.UTF_8))));
+            policies.add(policy(JsonField.parse(line)));
         }
         return policies;
     }

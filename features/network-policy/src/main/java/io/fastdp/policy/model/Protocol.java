@@ -23,12 +23,7 @@ public enum Protocol {
 
     /** Reads the name that Kubernetes uses, in capitals. */
     static Optional<Protocol> parse(String name) {
-        for (Protocol each : values()) {
-            if (each.name().equals(name)) {
-                return Optional.of(each);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(values()).filter(each -> each.name().equals(name)).findFirst();
     }
 
     /** The protocol with this IANA number; empty for those without ports. */

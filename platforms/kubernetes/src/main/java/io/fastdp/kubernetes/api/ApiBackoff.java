@@ -1,5 +1,6 @@
 package io.fastdp.kubernetes.api;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.base.retry.Backoff;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;
@@ -36,7 +37,7 @@ public final class ApiBackoff {
         Duration retryAfter = failure.retryAfter().orElse(Duration.ZERO);
         Duration maxDelay = failure.isForbidden() ? MAX_DELAY_FORBIDDEN : MAX_DELAY;
         return next(
-                retryAfter.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : retryAfter,
+                Comparators.min(retryAfter, MAX_RETRY_AFTER),
                 failure.isConnectFailure() ? MAX_DELAY_UNREACHABLE : maxDelay);
     }
 
@@ -49,7 +50,7 @@ public final class ApiBackoff {
         Backoff backoff = new Backoff(INITIAL_DELAY, maxDelay);
         Duration time = backoff.cap(next);
         next = backoff.next(time);
-        Duration delay = time.compareTo(atLeast) > 0 ? time : atLeast;
+        Duration delay = Comparators.max(time, atLeast);
         return delay.plusMillis((long) (delay.toMillis() * random.getAsDouble() / 2));
     }
 

@@ -1,5 +1,6 @@
 package io.fastdp.kubernetes.api;
 
+import io.fastdp.base.concurrent.Futures;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
@@ -33,8 +34,8 @@ public final class ApiException extends IOException {
 
     /** The request could not be sent, or the response was cut off. */
     public static ApiException noResponse(String what, Throwable cause) {
-        String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        return new ApiException(what + ": no response from the API server: " + reason, NO_RESPONSE, -1, cause);
+        return new ApiException(
+                what + ": no response from the API server: " + Futures.message(cause), NO_RESPONSE, -1, cause);
     }
 
     /** The response could not be parsed. */

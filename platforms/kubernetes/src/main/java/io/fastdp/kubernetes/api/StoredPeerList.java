@@ -8,7 +8,6 @@ import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.kubernetes.peers.PeerList;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,10 +52,9 @@ public record StoredPeerList(PeerList peerList, JsonField configMap) {
     }
 
     private static List<ListedPeer> peers(String text) throws IOException {
-        byte[] json = text.getBytes(StandardCharsets.UTF_8);
         return text.isEmpty()
                 ? List.of()
-                : JsonField.parse(json).asLenient(Listing.class).peers();
+                : JsonField.parse(text).asLenient(Listing.class).peers();
     }
 
     /** The same object with another list. */

@@ -8,7 +8,6 @@ import io.fastdp.kubernetes.api.NodeList.Others;
 import io.fastdp.kubernetes.objects.NodeObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
@@ -151,8 +150,7 @@ class NodeListTest {
     private static ClusterNode parsed(String fields) {
         try {
             return ClusterNode.of(
-                    JsonField.parse(("{" + fields + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8))
-                            .asLenient(NodeObject.class));
+                    JsonField.parse(("{" + fields + "}").replace('\'', '"')).asLenient(NodeObject.class));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -83,7 +83,7 @@ public final class QemuProcess implements Closeable {
         while (true) {
             String line = messages.readLine();
             assertThat(line).as(process::tail).isNotNull().doesNotContain("\"error\"");
-            Message message = JsonField.parse(line.getBytes(UTF_8)).asLenient(Message.class);
+            Message message = JsonField.parse(line).asLenient(Message.class);
             if (message.event().equals(name)) {
                 return message.timestamp().seconds() + message.timestamp().microseconds() / 1e6;
             }

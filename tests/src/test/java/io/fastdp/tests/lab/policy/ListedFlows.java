@@ -1,6 +1,5 @@
 package io.fastdp.tests.lab.policy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ObjectArrays;
 import io.fastdp.base.json.JsonField;
@@ -22,7 +21,7 @@ public final class ListedFlows {
                 .orFail()
                 .output();
         Map<String, Long> counts = new TreeMap<>();
-        for (JsonField each : JsonField.parse(json.getBytes(UTF_8)).get("flows").list()) {
+        for (JsonField each : JsonField.parse(json).get("flows").list()) {
             counts.put(
                     String.join(
                             " ",

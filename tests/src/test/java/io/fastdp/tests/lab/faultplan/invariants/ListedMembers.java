@@ -1,6 +1,5 @@
 package io.fastdp.tests.lab.faultplan.invariants;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.base.json.JsonField;
@@ -18,9 +17,8 @@ public record ListedMembers(List<Host> hosts) implements Invariant {
         for (Host host : hosts) {
             if (host.isCurrent()) {
                 String answer = host.agent().api().http(NodeTable.PATH).output();
-                List<NodeTable.Row> rows = JsonField.parse(answer.getBytes(UTF_8))
-                        .as(NodeTable.class)
-                        .nodes();
+                List<NodeTable.Row> rows =
+                        JsonField.parse(answer).as(NodeTable.class).nodes();
                 found.expect(
                         rows.stream().map(NodeTable.Row::name).toList().equals(expected)
                                 && rows.stream().noneMatch(row -> row.state() == NodeTable.State.ABSENT),
