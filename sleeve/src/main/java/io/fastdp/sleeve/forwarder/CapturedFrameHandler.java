@@ -53,15 +53,8 @@ final class CapturedFrameHandler {
         }
     }
 
-    /** Handles a frame that needs no segmentation. */
-    void accept(ByteBuffer bytes, int offset, int length) {
-        accept(bytes, offset, length, null, 0);
-    }
-
-    /**
-     * @param large the frame's batch if the frame must be segmented first
-     */
-    private void accept(ByteBuffer bytes, int offset, int length, @Nullable FrameBatch large, int frame) {
+    /** @param large the frame's batch if the frame must be segmented first */
+    void accept(ByteBuffer bytes, int offset, int length, @Nullable FrameBatch large, int frame) {
         if (length < HeaderLengths.ETHERNET_HEADER) {
             state.counts().drop(SleeveDrop.MALFORMED);
         } else if (state.table().hasTunnels() && TunnelTags.areIn(bytes, offset, length)) {

@@ -15,20 +15,8 @@ import org.jspecify.annotations.Nullable;
  * of a {@link SleevePlan}, indexed by MAC address, by peer name and by short id (the 12-bit number of a peer in VXLAN
  * headers). Lookups allocate nothing. Immutable.
  */
-final class ForwardingTable {
+record ForwardingTable(SleevePlan plan, MacTable places, LongTable<Reach> peers, LongTable<Hop> shortIds) {
     private static final long NO_CONNECTION = 0;
-
-    private final SleevePlan plan;
-    private final MacTable places;
-    private final LongTable<Reach> peers;
-    private final LongTable<Hop> shortIds;
-
-    private ForwardingTable(SleevePlan plan, MacTable places, LongTable<Reach> peers, LongTable<Hop> shortIds) {
-        this.plan = plan;
-        this.places = places;
-        this.peers = peers;
-        this.shortIds = shortIds;
-    }
 
     static ForwardingTable of(SleevePlan plan) {
         MacTable.Editor places = MacTable.EMPTY.edit();

@@ -1,7 +1,5 @@
 package io.fastdp.sleeve.forwarder;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.ImmutableMap;
 
 /**
@@ -16,11 +14,6 @@ import com.google.common.collect.ImmutableMap;
  */
 public record SleeveCounters(
         Traffic received, Traffic sent, long captured, long delivered, ImmutableMap<SleeveDrop, Long> drops) {
-    /** Frames and packets that were dropped for one reason. */
-    public long dropped(SleeveDrop reason) {
-        return requireNonNull(drops.get(reason));
-    }
-
     /**
      * The traffic of one direction.
      *

@@ -1,53 +1,49 @@
 package io.fastdp.sleeve.forwarder;
 
+import java.util.Locale;
+
 /** The reasons for which sleeve drops a frame or packet. */
 public enum SleeveDrop {
     /** Packet whose sender has no confirmed connection. */
-    STRANGER("stranger"),
+    STRANGER,
     /** Packet that failed authentication with the connection's key. */
-    FORGED("forged"),
+    FORGED,
     /** Packet that was received before. */
-    REPLAYED("replayed"),
+    REPLAYED,
     /** Unencrypted frame from an address other than that of its path. */
-    ELSEWHERE("elsewhere"),
+    ELSEWHERE,
     /** Packet whose frames do not fill it, or frame shorter than an Ethernet header. */
-    MALFORMED("malformed"),
+    MALFORMED,
     /** Special frame that is not for us or not from the connection's peer. */
-    MISPLACED("misplaced"),
+    MISPLACED,
     /** Frame whose source or destination is an unknown peer. */
-    UNKNOWN_PEER("unknown_peer"),
+    UNKNOWN_PEER,
     /** Frame that returned to its origin: ours from another peer, or another peer's from our bridge. */
-    LOOP("loop"),
+    LOOP,
     /** Frame for a connection that has ended or whose remote address is unknown. */
-    NO_PATH("no_path"),
+    NO_PATH,
     /** Frame that exceeds the path MTU. */
-    TOO_BIG("too_big"),
+    TOO_BIG,
     /** Message of a peer that arrived while the queue was full. */
-    QUEUE_FULL("queue_full"),
+    QUEUE_FULL,
     /** GSO frame that cannot be segmented, such as one of a tunnel inside a container. */
-    UNCUTTABLE("uncuttable"),
+    UNCUTTABLE,
     /** GSO frame that the kernel dropped because a virtio header cannot describe its segmentation, such as SCTP's. */
-    UNDESCRIBED("undescribed"),
+    UNDESCRIBED,
     /** Packet that the kernel refused to send. */
-    PACKET_UNSENT("packet_unsent"),
+    PACKET_UNSENT,
     /** Frame that the capture device refused. */
-    FRAME_UNSENT("frame_unsent"),
+    FRAME_UNSENT,
     /**
      * Packet that the kernel dropped: the socket's buffer was full, or {@link UnderlayFilter} refused it for a reason
      * above, {@link #STRANGER} or {@link #ELSEWHERE}.
      */
-    PACKET_NOT_KEPT("packet_not_kept"),
+    PACKET_NOT_KEPT,
     /** Frame that was captured while the socket's buffer was full. */
-    FRAME_OVERRUN("frame_overrun");
-
-    private final String label;
-
-    SleeveDrop(String label) {
-        this.label = label;
-    }
+    FRAME_OVERRUN;
 
     /** The name in metrics. */
     public String label() {
-        return label;
+        return name().toLowerCase(Locale.ROOT);
     }
 }

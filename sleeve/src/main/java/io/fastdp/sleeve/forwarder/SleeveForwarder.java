@@ -96,7 +96,7 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
 
     /** Replaces the forwarding plan. */
     public void forward(SleevePlan plan) {
-        inbox.forward(plan);
+        inbox.changeTable(_ -> ForwardingTable.of(plan));
     }
 
     /**
@@ -105,7 +105,7 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
      */
     public void amend(Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
         if (!endpoints.isEmpty()) {
-            inbox.amend(endpoints);
+            inbox.changeTable(table -> table.amend(endpoints));
         }
     }
 
@@ -114,7 +114,7 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
      * ignored. An address that stops being local has no route unless {@code endpoints} gives it one.
      */
     public void amend(SleevePlan paths, Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
-        inbox.amend(paths, endpoints);
+        inbox.changeTable(table -> table.amend(paths, endpoints));
     }
 
     /**

@@ -5,7 +5,6 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -14,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Passes work from other threads to the event loop of sleeve, the user-space UDP overlay. It queues commands that
@@ -85,16 +85,8 @@ final class SleeveInbox {
         }
     }
 
-    synchronized void forward(SleevePlan plan) {
-        table = ForwardingTable.of(plan);
-    }
-
-    synchronized void amend(Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
-        table = table.amend(endpoints);
-    }
-
-    synchronized void amend(SleevePlan paths, Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
-        table = table.amend(paths, endpoints);
+    synchronized void changeTable(UnaryOperator<ForwardingTable> change) {
+        table = change.apply(table);
     }
 
     synchronized void filterGroups(Map<PeerName, ImmutableSet<MacAddress>> wanted, LongPredicate filterable) {

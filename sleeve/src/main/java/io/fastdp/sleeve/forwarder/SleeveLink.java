@@ -1,6 +1,7 @@
 package io.fastdp.sleeve.forwarder;
 
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.SessionKey;
 import io.fastdp.sleeve.crypto.PacketOpener;
 import io.fastdp.sleeve.crypto.PacketSealer;
 import io.fastdp.sleeve.path.PathSources;
@@ -29,14 +30,11 @@ final class SleeveLink {
 
     SleeveLink(PeerName self, SleeveSetup setup) {
         this.setup = setup;
-        boolean sealed = setup.sessionKey().isPresent();
+        SessionKey key = setup.sessionKey().orElse(null);
+        boolean sealed = key != null;
         path = new SleevePath(setup.remote(), setup.connectionUid(), sealed);
-        opener = setup.sessionKey()
-                .map(key -> PacketOpener.of(key, setup.dialler()))
-                .orElse(null);
-        PacketSealer sealer = setup.sessionKey()
-                .map(key -> PacketSealer.of(key, setup.dialler()))
-                .orElse(null);
+        opener = key == null ? null : PacketOpener.of(key, setup.dialler());
+        PacketSealer sealer = key == null ? null : PacketSealer.of(key, setup.dialler());
         headerLength = PacketFormat.headerLength(sealed);
         dontFragment = new ChannelQueue(this, true, self, sealer);
         mayFragment = new ChannelQueue(this, false, self, sealer);

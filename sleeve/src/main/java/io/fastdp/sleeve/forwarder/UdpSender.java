@@ -6,8 +6,6 @@ import io.fastdp.netlink.packet.DatagramQueue;
 import io.fastdp.netlink.packet.UdpSocket;
 import io.fastdp.netlink.packet.UdpSocket.Fragmentation;
 import io.fastdp.sleeve.path.UdpAddress;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -86,8 +84,8 @@ final class UdpSender implements PacketSender {
         if (refused.isEmpty()) {
             return List.of();
         }
-        List<SleeveLink> taken = new ArrayList<>(refused);
+        List<SleeveLink> taken = List.copyOf(refused);
         refused.clear();
-        return Collections.unmodifiableList(taken);
+        return taken;
     }
 }

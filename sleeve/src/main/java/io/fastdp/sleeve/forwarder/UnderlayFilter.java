@@ -1,5 +1,6 @@
 package io.fastdp.sleeve.forwarder;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.SocketFilter;
 import io.fastdp.netlink.packet.UdpSocket;
@@ -80,9 +81,7 @@ final class UnderlayFilter {
         if (sources.until().compareTo(now) <= 0) {
             return new AllowedSender(link.peer(), List.of());
         }
-        if (sources.until().compareTo(nextUpdate) < 0) {
-            nextUpdate = sources.until();
-        }
+        nextUpdate = Comparators.min(nextUpdate, sources.until());
         return new AllowedSender(
                 link.peer(),
                 Stream.of(sources.current(), sources.first()).distinct().toList());

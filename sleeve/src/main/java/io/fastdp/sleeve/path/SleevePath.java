@@ -1,5 +1,7 @@
 package io.fastdp.sleeve.path;
 
+import static com.google.common.collect.Comparators.min;
+
 import io.fastdp.netlink.HeaderLengths;
 import io.fastdp.sleeve.wire.PacketFormat;
 import io.fastdp.sleeve.wire.SpecialFrame;
@@ -244,10 +246,6 @@ public final class SleevePath {
 
     private boolean isAlive() {
         return stage == Stage.CONFIRMED || stage == Stage.ESTABLISHED;
-    }
-
-    private static Duration min(Duration one, Duration other) {
-        return one.compareTo(other) <= 0 ? one : other;
     }
 
     private static boolean isDue(Duration time, Duration now) {

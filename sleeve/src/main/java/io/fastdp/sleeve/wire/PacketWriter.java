@@ -73,11 +73,6 @@ public final class PacketWriter {
         return frame;
     }
 
-    /** How many frames there are. */
-    public int frames() {
-        return frames;
-    }
-
     /** Where in the buffer the packet ends. */
     public int end() {
         return end;

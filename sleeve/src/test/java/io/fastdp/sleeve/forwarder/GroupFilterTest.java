@@ -168,11 +168,11 @@ class GroupFilterTest {
         ByteBuffer frame = ByteBuffer.wrap(frame(CAMERA, IPV4));
         int frames = 10_000;
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        hub.captured.accept(frame, 0, LENGTH);
+        hub.captured.accept(frame, 0, LENGTH, null, 0);
         long before = threads.getCurrentThreadAllocatedBytes();
 
         for (int i = 1; i < frames; i++) {
-            hub.captured.accept(frame, 0, LENGTH);
+            hub.captured.accept(frame, 0, LENGTH, null, 0);
         }
 
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8L * frames);

@@ -150,14 +150,14 @@ final class MemoryUnderlay {
         }
 
         long drops(SleeveDrop reason) {
-            return state.counts().snapshot().dropped(reason);
+            return requireNonNull(state.counts().snapshot().drops().get(reason));
         }
 
         /** A container sends a frame. */
         void capture(byte[] frame) {
             NativeMemory memory = NativeMemory.ofNetworkOrder(frame.length);
             memory.bytes().put(0, frame);
-            captured.accept(memory.bytes(), 0, frame.length);
+            captured.accept(memory.bytes(), 0, frame.length, null, 0);
             settle();
         }
 

@@ -58,7 +58,7 @@ class SleeveAllocationTest {
     private static void run(Node node, ByteBuffer frame, int batches) {
         for (int batch = 0; batch < batches; batch++) {
             for (int i = 0; i < BATCH; i++) {
-                node.captured.accept(frame, 0, LENGTH);
+                node.captured.accept(frame, 0, LENGTH, null, 0);
             }
             node.outbox.flush();
         }

@@ -58,7 +58,7 @@ class SleeveForwarderKernelTest {
 
             transfer(hosts);
 
-            assertThat(hosts.left.forwarder().counters().dropped(SleeveDrop.TOO_BIG))
+            assertThat(hosts.left.forwarder().counters().drops().get(SleeveDrop.TOO_BIG))
                     .isPositive();
         }
     }

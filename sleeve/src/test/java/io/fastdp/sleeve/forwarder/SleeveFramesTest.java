@@ -116,7 +116,7 @@ class SleeveFramesTest {
     void framesThatWaitTogetherShareAPacketUpToThePathMtu() {
         pair(Optional.empty());
         for (int i = 0; i < 20; i++) {
-            one.captured.accept(ByteBuffer.wrap(frame(TWO, ONE, 200)), 0, 200);
+            one.captured.accept(ByteBuffer.wrap(frame(TWO, ONE, 200)), 0, 200, null, 0);
         }
 
         underlay.settle();
@@ -429,7 +429,7 @@ class SleeveFramesTest {
                 payload[18] = 0;
             }
             two.receive(payload, one.address);
-            one.captured.accept(ByteBuffer.wrap(payload), 0, payload.length);
+            one.captured.accept(ByteBuffer.wrap(payload), 0, payload.length, null, 0);
         }
         underlay.settle();
 

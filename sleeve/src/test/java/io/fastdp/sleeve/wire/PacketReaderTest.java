@@ -118,10 +118,10 @@ class PacketReaderTest {
     @Test
     void packetTakesAHundredFrames() {
         writer.begin(buffer, 0, PacketFormat.LARGEST_PAYLOAD);
-        while (writer.append(1, 2, buffer, 0, 14)) {
-            assertThat(writer.frames()).isLessThanOrEqualTo(100);
+        for (int frame = 0; frame < 100; frame++) {
+            assertThat(writer.append(1, 2, buffer, 0, 14)).isTrue();
         }
-        assertThat(writer.frames()).isEqualTo(100);
+        assertThat(writer.append(1, 2, buffer, 0, 14)).isFalse();
         assertThat(lengths(writer.end())).hasSize(100);
     }
 
