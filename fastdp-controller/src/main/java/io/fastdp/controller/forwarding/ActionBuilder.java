@@ -17,6 +17,7 @@ import io.fastdp.odp.Action;
 import io.fastdp.odp.TunnelKey;
 import io.fastdp.odp.VportNumber;
 import io.fastdp.sleeve.forwarder.SleevePlan;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -94,6 +95,11 @@ public final class ActionBuilder {
         return state.links().path(neighbour);
     }
 
+    /** Whether the VXLAN path to a neighbour leads to this address. */
+    boolean isAt(PeerName neighbour, InetAddress address) {
+        return path(neighbour).filter(link -> link.remote().equals(address)).isPresent();
+    }
+
     /** Sends frames for {@code destination} to its next hop; empty if there is none. */
     public List<Action> towards(PeerName source, PeerName destination) {
         return nextHopTowards(destination)
@@ -167,10 +173,7 @@ public final class ActionBuilder {
 
     /** Sends broadcasts, and frames to unknown addresses, to all peers, after the given actions for this node. */
     public List<Action> floodToPeers(List<Action> here) {
-        return ImmutableList.<Action>builder()
-                .addAll(here)
-                .addAll(broadcast(state.self(), routes.ownBroadcastTo()))
-                .build();
+        return concat(here, broadcast(state.self(), routes.ownBroadcastTo()));
     }
 
     /** Actions for frames from one local container to another; empty if the destination is not known to be local. */
@@ -199,10 +202,7 @@ public final class ActionBuilder {
         ImmutableSet<PeerName> onward = from.filter(peer.broadcastTo()::contains)
                 .map(hop -> Sets.difference(peer.broadcastTo(), Set.of(hop)).immutableCopy())
                 .orElse(peer.broadcastTo());
-        return ImmutableList.<Action>builder()
-                .addAll(delivery)
-                .addAll(broadcast(peer.name(), onward))
-                .build();
+        return concat(delivery, broadcast(peer.name(), onward));
     }
 
     /**
@@ -212,11 +212,7 @@ public final class ActionBuilder {
     List<Action> ofContainers(FrameKind kind, List<Action> actions) {
         int last = actions.size() - 1;
         return last >= 0 && kind.hasServiceTag() && actions.get(last).equals(sleeve())
-                ? ImmutableList.<Action>builder()
-                        .addAll(actions.subList(0, last))
-                        .addAll(new TunnelId(routes.self(), routes.self()).push())
-                        .add(sleeve())
-                        .build()
+                ? concat(actions.subList(0, last), tagged(new TunnelId(routes.self(), routes.self())))
                 : actions;
     }
 
@@ -227,12 +223,15 @@ public final class ActionBuilder {
     private List<Action> toSleeve(PeerName source, PeerName destination) {
         return source.equals(state.self())
                 ? List.of(sleeve())
-                : tunnelId(source, destination)
-                        .<List<Action>>map(id -> ImmutableList.<Action>builder()
-                                .addAll(id.push())
-                                .add(sleeve())
-                                .build())
-                        .orElse(List.of());
+                : tunnelId(source, destination).map(this::tagged).orElse(List.of());
+    }
+
+    private List<Action> tagged(TunnelId id) {
+        return concat(id.push(), List.of(sleeve()));
+    }
+
+    private static List<Action> concat(List<Action> first, List<Action> then) {
+        return ImmutableList.<Action>builder().addAll(first).addAll(then).build();
     }
 
     private Action sleeve() {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.odp.VportNumber;
+import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.Set;
 
@@ -43,6 +44,11 @@ public record DatapathPorts(
         return !sleeve.equals(NONE.sleeve);
     }
 
+    /** Whether each container has a vport of its own. */
+    boolean isDirect() {
+        return access instanceof ContainerPorts.Direct;
+    }
+
     public Optional<VportNumber> vxlanFor(VxlanPath link) {
         return Optional.ofNullable(vxlan.get(link.udpPort()));
     }
@@ -72,7 +78,7 @@ public record DatapathPorts(
 
     /** A copy with one more VXLAN vport. */
     public DatapathPorts withVxlan(int udpPort, VportNumber number) {
-        var all = new java.util.LinkedHashMap<>(vxlan);
+        var all = new LinkedHashMap<>(vxlan);
         all.put(udpPort, number);
         return new DatapathPorts(access, sleeve, ImmutableMap.copyOf(all), ownUdpPort, upcallPortId);
     }

@@ -12,6 +12,8 @@ import java.util.List;
 /**
  * A one-time action that the {@link ForwardingStateMachine} requests in response to an event, such as sending a heartbeat or logging a
  * line. Immutable. The kernel's flows are not effects but are derived from the state: see {@link FlowPlanner}.
+ *
+ * <p>A {@code long connection} is this node's handle of a connection.
  */
 public sealed interface Effect {
 
@@ -33,17 +35,12 @@ public sealed interface Effect {
     record SendHeartbeat(NeighbourConnection neighbour, List<Action> actions, boolean requestsCount)
             implements Effect {}
 
-    /**
-     * Sends the control message that acknowledges heartbeats.
-     *
-     * @param connection our handle of the connection
-     */
+    /** Sends the control message that acknowledges heartbeats. */
     record Acknowledge(long connection) implements Effect {}
 
     /**
      * Tells the other end how many heartbeats have arrived since its last request.
      *
-     * @param connection our handle of the connection
      * @param count 0 to 255
      */
     record ReportHeartbeats(long connection, int count) implements Effect {}
@@ -51,7 +48,6 @@ public sealed interface Effect {
     /**
      * Reports a connection as established.
      *
-     * @param connection our handle of the connection
      * @param peer the other end
      */
     record Establish(long connection, PeerId peer) implements Effect {}
@@ -59,22 +55,16 @@ public sealed interface Effect {
     /**
      * Sends the control message from which the other end derives our key.
      *
-     * @param connection our handle of the connection
      * @param offer nonce and SPI
      */
     record OfferKey(long connection, Octets offer) implements Effect {}
 
-    /**
-     * Requests a new key, which arrives as {@link AgentEvent.KeyGenerated}.
-     *
-     * @param connection our handle of the connection
-     */
+    /** Requests a new key, which arrives as {@link AgentEvent.KeyGenerated}. */
     record RenewKey(long connection) implements Effect {}
 
     /**
      * Ends a connection that cannot carry frames.
      *
-     * @param connection our handle of the connection
      * @param reason shown to people
      */
     record Fail(long connection, String reason) implements Effect {}
@@ -109,7 +99,6 @@ public sealed interface Effect {
     /**
      * Logs the MTU that sleeve has verified, under the connection's name.
      *
-     * @param connection our handle of the connection
      * @param mtu the largest frame, without Ethernet header
      */
     record LogMtu(long connection, int mtu) implements Effect {}

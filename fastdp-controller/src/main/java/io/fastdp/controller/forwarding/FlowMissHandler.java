@@ -54,9 +54,7 @@ final class FlowMissHandler {
 
     /** Learns the vport of a container from its frame, where the datapath is the bridge. */
     private static Transition sender(ForwardingState state, MissedFrame frame, Duration now) {
-        return state.ports().access() instanceof ContainerPorts.Direct
-                        && state.ports().isOfContainers(frame)
-                        && !frame.isDelivered()
+        return state.ports().isDirect() && state.ports().isOfContainers(frame) && !frame.isDelivered()
                 ? LocalEndpointHandler.seen(state, ImmutableMap.of(frame.source(), frame.inPort()), now)
                 : Transition.to(state);
     }
@@ -65,13 +63,11 @@ final class FlowMissHandler {
     private static Transition remembered(Transition step, MissedFrame frame, Duration now) {
         ForwardingState next = step.next();
         Optional<ReactiveFlowMatch> flow = new ReactiveFlowPolicy(next, new ActionBuilder(next)).flowFor(frame);
-        return flow.isEmpty()
-                ? step
-                : new Transition(
-                        next.withLearning(next.learning()
-                                .withReactiveFlows(
-                                        next.learning().reactiveFlows().with(flow.get(), account(next, frame), now))),
-                        step.effects());
+        if (flow.isEmpty()) {
+            return step;
+        }
+        ReactiveFlows flows = next.learning().reactiveFlows().with(flow.get(), account(next, frame), now);
+        return new Transition(next.withLearning(next.learning().withReactiveFlows(flows)), step.effects());
     }
 
     /**
@@ -154,10 +150,10 @@ final class FlowMissHandler {
         boolean isNew = reactive.flowFor(frame)
                 .filter(flow -> !known.with(flow, frame.source(), now).flows().equals(known.flows()))
                 .isPresent();
-        String owner = state.peerOf(frame.source()).map(this::named).orElseThrow();
+        String owner = named(state, state.peerOf(frame.source()).orElseThrow());
         String line = "Captured frame from MAC ( " + frame.source() + " ) to ( " + frame.destination()
                 + " ) associated with another peer " + owner;
-        return isNew ? new Transition(state, List.of(new Effect.Log(Level.ERROR, line))) : Transition.to(state);
+        return isNew ? Transition.to(state, new Effect.Log(Level.ERROR, line)) : Transition.to(state);
     }
 
     private Transition fromTunnel(TunnelKey tunnel) {
@@ -221,7 +217,7 @@ final class FlowMissHandler {
         String what = sender.orElseThrow().heartbeats() ? "excess heartbeat-like frames" : "VXLAN frames";
         String line = "Dropping " + what + " from "
                 + InetAddresses.toAddrString(sender.orElseThrow().remote()) + ": no neighbour has that address";
-        return new Transition(next, List.of(new Effect.Log(Level.INFO, line)));
+        return Transition.to(next, new Effect.Log(Level.INFO, line));
     }
 
     private Transition deliver(PeerName source, TunnelKey tunnel) {
@@ -276,11 +272,7 @@ final class FlowMissHandler {
         }
         String was = before.map(peer -> " (was at " + named(state, peer) + ")").orElse("");
         String line = "Discovered remote MAC " + mac + " at " + named(state, at) + was;
-        return new Transition(next, List.of(new Effect.Log(Level.INFO, line)));
-    }
-
-    private String named(PeerName peer) {
-        return named(state, peer);
+        return Transition.to(next, new Effect.Log(Level.INFO, line));
     }
 
     private static String named(ForwardingState state, PeerName peer) {
@@ -290,15 +282,12 @@ final class FlowMissHandler {
     private Transition relay(PeerName source, PeerName destination, TunnelKey tunnel) {
         boolean back = builder.routingTable()
                 .peer(destination)
-                .flatMap(entry -> builder.path(entry.nextHop()))
-                .filter(link -> link.remote().equals(tunnel.src()))
+                .filter(entry -> builder.isAt(entry.nextHop(), tunnel.src()))
                 .isPresent();
         return back ? Transition.to(state) : send(state, builder.towards(source, destination));
     }
 
     private Transition send(ForwardingState next, List<Action> actions) {
-        return actions.isEmpty()
-                ? Transition.to(next)
-                : new Transition(next, List.of(new Effect.SendFrame(frame, actions)));
+        return Transition.sending(next, frame, actions);
     }
 }

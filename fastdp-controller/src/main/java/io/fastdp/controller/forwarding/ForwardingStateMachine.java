@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -57,38 +58,40 @@ public final class ForwardingStateMachine {
     private Transition on(AgentEvent event) {
         return switch (event) {
             case AgentEvent.MeshChanged it -> onMeshChanged(it);
-            case AgentEvent.ConnectionPrepared it -> onConnectionPrepared(it);
+            case AgentEvent.ConnectionPrepared(var neighbour) -> VxlanPortPolicy.prepared(state, neighbour, now);
             case AgentEvent.ConnectionConfirmed it -> onConnectionConfirmed(it);
-            case AgentEvent.KeyAgreed it -> onKeyAgreed(it);
-            case AgentEvent.KeyGenerated it -> onKeyGenerated(it);
+            case AgentEvent.KeyAgreed(long id, var theirs) -> onEncryption(id, it -> it.agreed(theirs));
+            case AgentEvent.KeyGenerated(long id, var ours) -> onEncryption(id, it -> it.renewed(ours));
             case AgentEvent.AssociationsUsed it -> RekeyPolicy.used(state, it, now);
             case AgentEvent.AssociationsInstalled it -> onAssociationsInstalled(it);
             case AgentEvent.EncryptionRefused it -> onEncryptionRefused(it);
-            case AgentEvent.FastdpFailed it -> onFastdpFailed(it);
-            case AgentEvent.SleeveEstablished it -> onSleeveEstablished(it);
-            case AgentEvent.SleeveFailed it -> onSleeveFailed(it);
+            case AgentEvent.FastdpFailed(long id, var reason) -> onConnection(id, it -> excluded(state, it, reason));
+            case AgentEvent.SleeveEstablished(long id) -> onSleeve(id, SleeveState::establish);
+            case AgentEvent.SleeveFailed(long id, var reason) -> onConnection(id, it -> withoutSleeve(it, reason));
             case AgentEvent.SleeveUnanswered it -> onSleeveUnanswered(it);
             case AgentEvent.SleeveVerified it -> onSleeveVerified(it);
             case AgentEvent.FrameLearned it -> onFrameLearned(it);
             case AgentEvent.FrameRelayed it -> onFrameRelayed(it);
             case AgentEvent.HeartbeatArrived it -> onHeartbeatArrived(it);
             case AgentEvent.HeartbeatCountRequested it -> onHeartbeatCountRequested(it);
-            case AgentEvent.HeartbeatCountReported it -> onHeartbeatCountReported(it);
-            case AgentEvent.PathMeasured it -> onPathMeasured(it);
+            case AgentEvent.HeartbeatCountReported(long id, int count) -> update(id, it -> it.answered(count, now));
+            case AgentEvent.PathMeasured(long id, int fits) -> update(id, it -> it.measured(fits));
             case AgentEvent.HeartbeatAcknowledged it -> onHeartbeatAcknowledged(it);
-            case AgentEvent.ConnectionStopped it -> onConnectionStopped(it);
+            case AgentEvent.ConnectionStopped(long id, var reason) ->
+                onConnection(id, it -> Transition.to(settle(stopped(it, reason))));
             case AgentEvent.PathsRevoked it -> onPathsRevoked(it);
-            case AgentEvent.FrameMissed it -> onFrameMissed(it);
+            case AgentEvent.FrameMissed(var frame) -> FlowMissHandler.decide(state, frame, now);
             case AgentEvent.EndpointsChanged it -> onEndpointsChanged(it);
             case AgentEvent.LocalsListed it -> LocalEndpointHandler.listed(state, it, now);
-            case AgentEvent.LocalSeen it -> onLocalSeen(it);
-            case AgentEvent.LocalUnseen it -> onLocalUnseen(it);
-            case AgentEvent.BridgeAddressed it -> onBridgeAddressed(it);
-            case AgentEvent.AttachedListed it -> onAttachedListed(it);
+            case AgentEvent.LocalSeen(var macs) -> onLocal(it -> it.seen(macs));
+            case AgentEvent.LocalUnseen(var mac) -> onLocal(it -> it.unseen(mac));
+            case AgentEvent.BridgeAddressed(var addresses) -> onLocal(it -> it.bridgeAddressed(addresses));
+            case AgentEvent.AttachedListed(var attached) -> onLocal(it -> it.attached(attached));
             case AgentEvent.VportsListed it -> LocalEndpointHandler.listed(state, it, now);
-            case AgentEvent.VxlanVportOpened it -> onVxlanVportOpened(it);
-            case AgentEvent.BridgeVportOpened it -> onBridgeVportOpened(it);
-            case AgentEvent.SleeveVportOpened it -> onSleeveVportOpened(it);
+            case AgentEvent.VxlanVportOpened(int udpPort, var vport) -> onPorts(it -> it.withVxlan(udpPort, vport));
+            case AgentEvent.BridgeVportOpened(var vport) ->
+                onPorts(it -> it.withAccess(new ContainerPorts.Bridged(vport)));
+            case AgentEvent.SleeveVportOpened(var vport) -> onPorts(it -> it.withSleeve(vport));
             case AgentEvent.VportLost it -> onVportLost(it);
             case AgentEvent.FlowsUsed it -> onFlowsUsed(it);
             case AgentEvent.Tick _ -> onTick();
@@ -112,10 +115,6 @@ public final class ForwardingStateMachine {
         return Transition.to(settle(next));
     }
 
-    private Transition onConnectionPrepared(AgentEvent.ConnectionPrepared event) {
-        return VxlanPortPolicy.prepared(state, event.neighbour(), now);
-    }
-
     private Transition onConnectionConfirmed(AgentEvent.ConnectionConfirmed event) {
         return onConnection(event.connection(), neighbour -> {
             NeighbourConnection confirmed = neighbour.confirm(now);
@@ -128,14 +127,6 @@ public final class ForwardingStateMachine {
         return after.keyDue(before)
                 .<List<Effect>>map(key -> List.of(new Effect.OfferKey(after.connection(), key.offer())))
                 .orElse(List.of());
-    }
-
-    private Transition onKeyAgreed(AgentEvent.KeyAgreed event) {
-        return onEncryption(event.connection(), encryption -> encryption.agreed(event.theirs()));
-    }
-
-    private Transition onKeyGenerated(AgentEvent.KeyGenerated event) {
-        return onEncryption(event.connection(), encryption -> encryption.renewed(event.ours()));
     }
 
     private Transition onEncryption(long connection, UnaryOperator<ConnectionEncryption> change) {
@@ -163,22 +154,14 @@ public final class ForwardingStateMachine {
     }
 
     private Transition onEncryptionRefused(AgentEvent.EncryptionRefused event) {
+        FallbackReason reason = new FallbackReason(FallbackReason.Kind.ENCRYPTION, event.reason());
         Transition step = Transition.to(settle(state.withLinks(state.links().withoutKeys(event.remote()))));
         for (NeighbourConnection neighbour : state.links().connections().values()) {
             if (neighbour.encryption().isPresent() && neighbour.link().remote().equals(event.remote())) {
-                step = excluded(step.next(), neighbour, event.reason()).after(step.effects());
+                step = excluded(step.next(), neighbour, reason).after(step.effects());
             }
         }
         return step;
-    }
-
-    private Transition onFastdpFailed(AgentEvent.FastdpFailed event) {
-        return onConnection(event.connection(), neighbour -> excluded(state, neighbour, event.reason()));
-    }
-
-    /** Excludes the fast datapath, since its encryption has failed. */
-    private Transition excluded(ForwardingState from, NeighbourConnection neighbour, String reason) {
-        return excluded(from, neighbour, new FallbackReason(FallbackReason.Kind.ENCRYPTION, reason));
     }
 
     private Transition excluded(ForwardingState from, NeighbourConnection neighbour, FallbackReason fallback) {
@@ -186,23 +169,15 @@ public final class ForwardingStateMachine {
             return Transition.to(from);
         }
         String line = "overlay_switch ->[" + neighbour.peer() + "] fastdp " + fallback.text();
-        return new Transition(
+        return Transition.to(
                 settle(from.withLinks(from.links().with(neighbour.excluding(fallback)))),
-                List.of(new Effect.Log(Level.INFO, line)));
-    }
-
-    private Transition onSleeveEstablished(AgentEvent.SleeveEstablished event) {
-        return onSleeve(event.connection(), SleeveState::establish);
-    }
-
-    private Transition onSleeveFailed(AgentEvent.SleeveFailed event) {
-        return onConnection(event.connection(), neighbour -> withoutSleeve(neighbour, event.reason()));
+                new Effect.Log(Level.INFO, line));
     }
 
     private Transition withoutSleeve(NeighbourConnection neighbour, String reason) {
-        return new Transition(
+        return Transition.to(
                 settle(with(neighbour.with(neighbour.sleeve().fail(reason)))),
-                List.of(new Effect.Log(Level.INFO, "overlay_switch ->[" + neighbour.peer() + "] sleeve " + reason)));
+                new Effect.Log(Level.INFO, "overlay_switch ->[" + neighbour.peer() + "] sleeve " + reason));
     }
 
     /** The path is broken only if the other agent is alive, as its answers about VXLAN heartbeats show. */
@@ -220,8 +195,7 @@ public final class ForwardingStateMachine {
     }
 
     private Transition onSleeve(long connection, UnaryOperator<SleeveState> change) {
-        return onConnection(
-                connection, neighbour -> Transition.to(with(neighbour.with(change.apply(neighbour.sleeve())))));
+        return update(connection, neighbour -> neighbour.with(change.apply(neighbour.sleeve())));
     }
 
     private Transition onFrameLearned(AgentEvent.FrameLearned event) {
@@ -241,9 +215,7 @@ public final class ForwardingStateMachine {
                         .flatMap(NextHop::inKernel)
                         .map(link -> builder.tunnel(event.source(), event.destination(), link))
                         .orElse(List.of());
-        return actions.isEmpty()
-                ? Transition.to(state)
-                : new Transition(state, List.of(new Effect.SendFrame(event.frame(), actions)));
+        return Transition.sending(state, event.frame(), actions);
     }
 
     private Transition onHeartbeatArrived(AgentEvent.HeartbeatArrived event) {
@@ -256,19 +228,10 @@ public final class ForwardingStateMachine {
     private Transition onHeartbeatCountRequested(AgentEvent.HeartbeatCountRequested event) {
         return onConnection(
                 event.connection(),
-                neighbour -> new Transition(
+                neighbour -> Transition.to(
                         with(neighbour.reported()),
-                        List.of(new Effect.ReportHeartbeats(
-                                neighbour.connection(), neighbour.heartbeats().unanswered()))));
-    }
-
-    private Transition onHeartbeatCountReported(AgentEvent.HeartbeatCountReported event) {
-        return onConnection(
-                event.connection(), neighbour -> Transition.to(with(neighbour.answered(event.count(), now))));
-    }
-
-    private Transition onPathMeasured(AgentEvent.PathMeasured event) {
-        return onConnection(event.connection(), neighbour -> Transition.to(with(neighbour.measured(event.fits()))));
+                        new Effect.ReportHeartbeats(
+                                neighbour.connection(), neighbour.heartbeats().unanswered())));
     }
 
     private Transition onHeartbeatAcknowledged(AgentEvent.HeartbeatAcknowledged event) {
@@ -277,10 +240,6 @@ public final class ForwardingStateMachine {
                 neighbour -> neighbour.established()
                         ? Transition.to(state)
                         : Transition.to(with(neighbour.acknowledged(now))));
-    }
-
-    private Transition onConnectionStopped(AgentEvent.ConnectionStopped event) {
-        return onConnection(event.connection(), neighbour -> Transition.to(settle(stopped(neighbour, event.reason()))));
     }
 
     private ForwardingState stopped(NeighbourConnection neighbour, CloseReason reason) {
@@ -307,10 +266,6 @@ public final class ForwardingStateMachine {
         return Transition.to(settle(state.withLinks(state.links().revoking(event.peers()))
                 .withHeld(state.held()
                         .without(peer -> event.peers().contains(peer.entry().name())))));
-    }
-
-    private Transition onFrameMissed(AgentEvent.FrameMissed event) {
-        return FlowMissHandler.decide(state, event.frame(), now);
     }
 
     private Transition onEndpointsChanged(AgentEvent.EndpointsChanged event) {
@@ -356,41 +311,21 @@ public final class ForwardingStateMachine {
         return local != null && local.origin() == LocalEndpoint.Origin.BRIDGE;
     }
 
-    private Transition onLocalSeen(AgentEvent.LocalSeen event) {
-        return LocalEndpointHandler.changed(state, state.endpoints().seen(event.macs()));
+    private Transition onLocal(UnaryOperator<EndpointTable> change) {
+        return LocalEndpointHandler.changed(state, change.apply(state.endpoints()));
     }
 
-    private Transition onLocalUnseen(AgentEvent.LocalUnseen event) {
-        return LocalEndpointHandler.changed(state, state.endpoints().unseen(event.mac()));
-    }
-
-    private Transition onBridgeAddressed(AgentEvent.BridgeAddressed event) {
-        return LocalEndpointHandler.changed(state, state.endpoints().bridgeAddressed(event.addresses()));
-    }
-
-    private Transition onAttachedListed(AgentEvent.AttachedListed event) {
-        return LocalEndpointHandler.changed(state, state.endpoints().attached(event.attached()));
-    }
-
-    private Transition onVxlanVportOpened(AgentEvent.VxlanVportOpened event) {
-        return Transition.to(state.withPorts(state.ports().withVxlan(event.udpPort(), event.number())));
-    }
-
-    private Transition onBridgeVportOpened(AgentEvent.BridgeVportOpened event) {
-        return Transition.to(state.withPorts(state.ports().withAccess(new ContainerPorts.Bridged(event.number()))));
-    }
-
-    private Transition onSleeveVportOpened(AgentEvent.SleeveVportOpened event) {
-        return Transition.to(state.withPorts(state.ports().withSleeve(event.number())));
+    private Transition onPorts(UnaryOperator<DatapathPorts> change) {
+        return Transition.to(state.withPorts(change.apply(state.ports())));
     }
 
     /** Keeps the vport's number: the kernel reuses the lowest free one, so existing flows become valid again. */
     private Transition onVportLost(AgentEvent.VportLost event) {
         if (state.ports().access().equals(new ContainerPorts.Bridged(event.number()))) {
-            return new Transition(state, List.of(new Effect.OpenBridgePort()));
+            return Transition.to(state, new Effect.OpenBridgePort());
         }
         if (event.number().equals(state.ports().sleeve())) {
-            return new Transition(state, List.of(new Effect.OpenSleevePort()));
+            return Transition.to(state, new Effect.OpenSleevePort());
         }
         List<Effect> effects = state.ports().vxlan().entrySet().stream()
                 .filter(port -> port.getValue().equals(event.number()))
@@ -416,8 +351,11 @@ public final class ForwardingStateMachine {
         return HeartbeatMonitor.due(settle(state.withMesh(state.mesh().expire(now))), now);
     }
 
-    private Transition onConnection(
-            long connection, java.util.function.Function<NeighbourConnection, Transition> then) {
+    private Transition update(long connection, UnaryOperator<NeighbourConnection> change) {
+        return onConnection(connection, neighbour -> Transition.to(with(change.apply(neighbour))));
+    }
+
+    private Transition onConnection(long connection, Function<NeighbourConnection, Transition> then) {
         return state.links().connection(connection).map(then).orElseGet(() -> Transition.to(state));
     }
 

@@ -9,7 +9,6 @@ import io.fastdp.controller.forwarding.learning.LearnedState;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.VportNumber;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -31,12 +30,12 @@ final class LocalEndpointHandler {
                     next.yielded().equals(state.endpoints().yielded()) ? state : state.withEndpoints(next));
         }
         LearnedState learning = state.learning();
-        return new Transition(
+        return Transition.to(
                 state.withEndpoints(next)
                         .withLearning(learning.withMacs(
                                         learning.macs().without(next.local().keySet()))
                                 .withStations(learning.stations().only(next.local()::containsKey, vport -> true))),
-                List.of(new Effect.Announce(next.local())));
+                new Effect.Announce(next.local()));
     }
 
     /** Addresses were seen behind these vports. */
@@ -68,7 +67,7 @@ final class LocalEndpointHandler {
         Set<MacAddress> all =
                 Sets.union(event.macs(), state.learning().stations().byMac().keySet());
         Transition step = changed(state, state.endpoints().listed(all, event.bridge(), event.addresses()));
-        return isDirect(state)
+        return state.ports().isDirect()
                 ? seen(step.next(), Map.of(event.bridge(), VportNumber.LOCAL), now)
                         .after(step.effects())
                 : step;
@@ -76,7 +75,7 @@ final class LocalEndpointHandler {
 
     /** Replaces the vports of containers, and adds the addresses known to be behind them. */
     static Transition listed(ForwardingState state, AgentEvent.VportsListed event, Duration now) {
-        if (!isDirect(state)) {
+        if (!state.ports().isDirect()) {
             return Transition.to(state);
         }
         ForwardingState next = state.withPorts(state.ports().withAccess(new ContainerPorts.Direct(event.vports())));
@@ -85,10 +84,6 @@ final class LocalEndpointHandler {
         Map<MacAddress, VportNumber> here =
                 Maps.filterKeys(event.stations(), mac -> !state.endpoints().hasLeft(mac));
         return seen(left.next(), here, now).after(left.effects());
-    }
-
-    private static boolean isDirect(ForwardingState state) {
-        return state.ports().access() instanceof ContainerPorts.Direct;
     }
 
     private static ForwardingState with(ForwardingState state, LearnedMacs<VportNumber> stations) {

@@ -24,14 +24,7 @@ import java.util.Optional;
  * FlowPlanner} installs in advance. Frames to unknown addresses get no reactive flow: see {@link
  * UnknownUnicastLimiter}.
  */
-public final class ReactiveFlowPolicy {
-    private final ForwardingState state;
-    private final ActionBuilder builder;
-
-    public ReactiveFlowPolicy(ForwardingState state, ActionBuilder builder) {
-        this.state = state;
-        this.builder = builder;
-    }
+public record ReactiveFlowPolicy(ForwardingState state, ActionBuilder builder) {
 
     /** Whether a source address on our bridge belongs to a container of another peer, as that peer announces. */
     boolean isForged(MacAddress source) {
@@ -60,7 +53,7 @@ public final class ReactiveFlowPolicy {
         }
         // Tagged frames are not marked as switched, since such a flow would need the VLAN's number.
         return Optional.of(
-                isDirect() && frame.kind().isTagged()
+                state.ports().isDirect() && frame.kind().isTagged()
                         ? ReactiveFlowMatch.fromVport(frame.inPort(), equivalentRange(destination), frame.kind())
                         : ReactiveFlowMatch.fromContainers(MacRange.ANY, equivalentRange(destination), frame.kind()));
     }
@@ -73,10 +66,6 @@ public final class ReactiveFlowPolicy {
 
     private boolean isDropped(MacAddress destination) {
         return state.learning().unknown().dropped().all().contains(new Destination(destination, false));
-    }
-
-    private boolean isDirect() {
-        return builder.access() instanceof ContainerPorts.Direct;
     }
 
     /** Whether a proactive flow matches frames of a kind from the bridge to a known destination. */
@@ -104,9 +93,7 @@ public final class ReactiveFlowPolicy {
         Optional<PeerName> source = builder.owner(id.source());
         Optional<PeerName> destination = builder.owner(id.destination());
         Optional<PeerName> from = state.links().neighbours().stream()
-                .filter(peer -> builder.path(peer)
-                        .filter(link -> link.remote().equals(tunnel.src()))
-                        .isPresent())
+                .filter(peer -> builder.isAt(peer, tunnel.src()))
                 .findFirst();
         return source.isPresent() && destination.isPresent() && from.isPresent()
                 ? Optional.of(new OverlayPath(source.get(), destination.get(), from.get()))
@@ -123,7 +110,8 @@ public final class ReactiveFlowPolicy {
                     ? Optional.of(ReactiveFlowMatch.fromTunnel(passage, MacRange.ANY, MacRange.ANY, kind))
                     : Optional.empty();
         }
-        MacRange unicast = isDirect() && kind.isTagged() ? MacRange.exactly(frame.destination()) : MacRange.UNICAST;
+        MacRange unicast =
+                state.ports().isDirect() && kind.isTagged() ? MacRange.exactly(frame.destination()) : MacRange.UNICAST;
         MacRange destination = frame.destination().isGroup() ? MacRange.GROUP : unicast;
         if (!state.endpoints().announcing().contains(passage.source())) {
             // Contains the source, like all flows of such a peer, so that a new address is a miss.
@@ -207,9 +195,11 @@ public final class ReactiveFlowPolicy {
         boolean valid = announcing
                 ? !flow.source().isExact()
                 : flow.source().isExact() && isLearnt(flow.source().value(), passage.source());
+        if (!valid) {
+            return Optional.empty();
+        }
         return builder.routingTable()
                 .peer(passage.source())
-                .filter(peer -> valid)
                 .flatMap(peer -> delivery(flow, passage)
                         .map(delivery -> flow.destination().value().isGroup()
                                 ? builder.deliverAndRelay(peer, Optional.of(passage.from()), delivery)
@@ -219,7 +209,7 @@ public final class ReactiveFlowPolicy {
     /** Delivers frames to local containers. Rows for frames marked as delivered match untagged ones only. */
     private Optional<List<Action>> delivery(ReactiveFlowMatch flow, OverlayPath passage) {
         MacAddress destination = flow.destination().value();
-        if (!isDirect() || !flow.kind().isTagged()) {
+        if (!state.ports().isDirect() || !flow.kind().isTagged()) {
             return Optional.of(builder.access().deliver());
         }
         return destination.isGroup()

@@ -1,5 +1,6 @@
 package io.fastdp.controller.forwarding;
 
+import io.fastdp.odp.Action;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,5 +26,15 @@ public record Transition(ForwardingState next, List<Effect> effects) {
     /** A step without effects. */
     static Transition to(ForwardingState next) {
         return new Transition(next, List.of());
+    }
+
+    /** A step with one effect. */
+    static Transition to(ForwardingState next, Effect effect) {
+        return new Transition(next, List.of(effect));
+    }
+
+    /** A step that sends a frame, or drops it if there are no actions. */
+    static Transition sending(ForwardingState next, MissedFrame frame, List<Action> actions) {
+        return actions.isEmpty() ? to(next) : to(next, new Effect.SendFrame(frame, actions));
     }
 }

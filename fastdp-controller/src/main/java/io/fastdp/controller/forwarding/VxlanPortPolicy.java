@@ -37,7 +37,7 @@ final class VxlanPortPolicy {
                     FallbackReason.Kind.NO_DATAPATH, "this node has VXLAN vports for " + LIMIT + " UDP ports already");
             return Transition.to(state.withLinks(state.links().with(neighbour.excluding(full))));
         }
-        return new Transition(next, List.of(new Effect.OpenVxlanPort(udpPort)));
+        return Transition.to(next, new Effect.OpenVxlanPort(udpPort));
     }
 
     /** Closes vports without a path; the flows that contained them ended with their last path. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * and reuses the index. Adding an entry rebuilds only a small index of the recent ones. The whole index is rebuilt when
  * that is full, or when a connection is removed or changes its address.
  */
-final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
+public final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
     static final ConnectionTable NONE = of(List.of());
 
     private static final long NEVER = Long.MAX_VALUE;

@@ -101,7 +101,7 @@ public record HeartbeatState(
             int run = some ? Math.max(streak, 0) + 1 : Math.min(streak, 0) - 1;
             int least = now.compareTo(until) < 0 ? -1 : -UNHEALTHY_AFTER;
             Duration from = some ? now : now.plus(ANSWERED.dividedBy(2));
-            return new Answers(true, Math.max(least, Math.min(run, HEALTHY_AFTER)), from, until, 0);
+            return new Answers(true, Math.clamp(run, least, HEALTHY_AFTER), from, until, 0);
         }
 
         /** Restarts the streak; reports of none before {@code from} are ignored. */
@@ -230,8 +230,7 @@ public record HeartbeatState(
     HeartbeatState answer(int count, Duration now) {
         Answers reports = answers.next(count > 0, now);
         boolean good = healthy ? reports.streak() > -UNHEALTHY_AFTER : reports.streak() >= HEALTHY_AFTER;
-        Duration soon = now.plus(ANSWERED);
-        Duration due = next.compareTo(soon) < 0 ? next : soon;
+        Duration due = Comparators.min(next, now.plus(ANSWERED));
         return new HeartbeatState(
                 confirmed, heardAt, established, due, now.plus(ANSWERED_TIMEOUT), good, reports, unanswered);
     }

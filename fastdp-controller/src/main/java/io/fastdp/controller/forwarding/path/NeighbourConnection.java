@@ -1,5 +1,6 @@
 package io.fastdp.controller.forwarding.path;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.ShortId;
@@ -197,7 +198,7 @@ public record NeighbourConnection(
 
     /** The share of its packets that the VXLAN path loses, if it is in use and keeps losing some. */
     public Optional<Double> lossShare() {
-        return loss.share().filter(any -> carrier() == Carrier.FASTDP);
+        return carrier() == Carrier.FASTDP ? loss.share() : Optional.empty();
     }
 
     public NeighbourConnection idle(boolean next) {
@@ -385,9 +386,8 @@ public record NeighbourConnection(
 
     /** The key to send to the other end, if one is due. */
     public Optional<OfferedKey> keyDue(NeighbourConnection before) {
-        return encryption
-                .filter(by -> confirmed() && isDecrypted() && !(before.confirmed() && before.isDecrypted()))
-                .map(ConnectionEncryption::inbound);
+        boolean isDue = confirmed() && isDecrypted() && !(before.confirmed() && before.isDecrypted());
+        return isDue ? encryption.map(ConnectionEncryption::inbound) : Optional.empty();
     }
 
     private boolean isDecrypted() {
@@ -416,7 +416,6 @@ public record NeighbourConnection(
         if (!maySend()) {
             return healthy() ? Optional.of(heartbeats.deadline()) : Optional.empty();
         }
-        boolean deadlineFirst = healthy() && heartbeats.deadline().compareTo(heartbeats.next()) < 0;
-        return Optional.of(deadlineFirst ? heartbeats.deadline() : heartbeats.next());
+        return Optional.of(healthy() ? Comparators.min(heartbeats.deadline(), heartbeats.next()) : heartbeats.next());
     }
 }

@@ -15,12 +15,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the path, VXLAN or sleeve (the user-space fallback), that frames take to each neighbour (directly connected
@@ -29,8 +27,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A path on which this node stops sending becomes <i>receive-only</i>, because the other end decides for itself when
  * to leave it (ADR 7). Immutable.
+ *
+ * @param connections the mesh connections, by our handle
+ * @param kept paths whose connection the other end closed or that timed out, while a held peer needs them
+ * @param left paths that have ended recently, with the time
  */
-public final class NeighbourPaths {
+public record NeighbourPaths(
+        ConnectionTable connections,
+        ImmutableMap<PeerName, Kept> kept,
+        ImmutableMap<PeerName, ReceiveOnly> receiveOnly,
+        ImmutableMap<VxlanPath, Duration> left) {
     /**
      * The grace period in which frames are still accepted on a path that has ended here: until the other end has
      * noticed and switched (ADR 7, 20), but no longer than the kernel still drops unencrypted ones.
@@ -53,39 +59,11 @@ public final class NeighbourPaths {
     /** How long a peer may go on sending on a path without a connection. */
     public static final Duration HOLD_TIME = Duration.ofMinutes(5);
 
-    private record ReceiveOnly(Kept path, Duration until) {}
+    record ReceiveOnly(Kept path, Duration until) {}
 
     /** No paths. */
     public static final NeighbourPaths NONE =
             new NeighbourPaths(ConnectionTable.NONE, ImmutableMap.of(), ImmutableMap.of(), ImmutableMap.of());
-
-    private final ConnectionTable connections;
-    private final ImmutableMap<PeerName, Kept> kept;
-    private final ImmutableMap<PeerName, ReceiveOnly> receiveOnly;
-
-    /** Paths that have ended recently, with the time. */
-    private final ImmutableMap<VxlanPath, Duration> left;
-
-    private NeighbourPaths(
-            ConnectionTable connections,
-            ImmutableMap<PeerName, Kept> kept,
-            ImmutableMap<PeerName, ReceiveOnly> receiveOnly,
-            ImmutableMap<VxlanPath, Duration> left) {
-        this.connections = connections;
-        this.kept = kept;
-        this.receiveOnly = receiveOnly;
-        this.left = left;
-    }
-
-    /** The mesh connections, by our handle. */
-    public Map<Long, NeighbourConnection> connections() {
-        return connections;
-    }
-
-    /** Paths whose connection the other end closed or that timed out, while a held peer needs them. */
-    public ImmutableMap<PeerName, Kept> kept() {
-        return kept;
-    }
 
     /** The paths without a connection on which frames are accepted: the kept and the receive-only ones. */
     public Stream<Kept> disconnected() {
@@ -217,8 +195,7 @@ public final class NeighbourPaths {
      * broken: it is often established first, and a short change to it would lose frames.
      */
     public boolean isTakenOver(PeerName neighbour) {
-        boolean bySleeve = !kept.containsKey(neighbour)
-                || first(neighbour, n -> !n.mayUseFastdp()).isPresent();
+        boolean bySleeve = !usesKeptPath(neighbour);
         return first(neighbour, n -> n.carrier() == Carrier.FASTDP || (bySleeve && n.carrier() == Carrier.SLEEVE))
                 .isPresent();
     }
@@ -300,12 +277,10 @@ public final class NeighbourPaths {
 
     /** The neighbours whose paths may differ from those of {@code before}, or that only one of the two has. */
     public Set<PeerName> neighboursChangedSince(NeighbourPaths before) {
-        return connections
-                .updatedSince(before.connections)
-                .filter(any -> kept.equals(before.kept) && receiveOnly.equals(before.receiveOnly))
-                .<Set<PeerName>>map(updated ->
-                        updated.stream().map(each -> each.link().peer()).collect(ImmutableSet.toImmutableSet()))
-                .orElseGet(() -> Sets.union(neighbours(), before.neighbours()));
+        Optional<List<NeighbourConnection>> updated = connections.updatedSince(before.connections);
+        return updated.isPresent() && kept.equals(before.kept) && receiveOnly.equals(before.receiveOnly)
+                ? updated.get().stream().map(each -> each.link().peer()).collect(ImmutableSet.toImmutableSet())
+                : Sets.union(neighbours(), before.neighbours());
     }
 
     /** When the first connection needs a tick, or the first receive-only path expires. */
@@ -388,11 +363,9 @@ public final class NeighbourPaths {
 
     /** Whether a new connection to the peer has taken the place of a path, or another peer has its address and port. */
     private boolean isReplaced(VxlanPath path) {
-        return first(
-                                path.peer(),
-                                n -> n.excluded().isPresent()
-                                        || (n.carrier() != Carrier.NONE && !n.awaitsFastdpOnSleeve()))
-                        .isPresent()
+        Predicate<NeighbourConnection> replaces =
+                n -> n.excluded().isPresent() || (n.carrier() != Carrier.NONE && !n.awaitsFastdpOnSleeve());
+        return first(path.peer(), replaces).isPresent()
                 || connections.at(path.remote()).stream()
                         .anyMatch(n ->
                                 !n.link().peer().equals(path.peer()) && n.link().udpPort() == path.udpPort());
@@ -429,24 +402,5 @@ public final class NeighbourPaths {
         all.values().removeIf(ended -> !isFresh(ended, now));
         gone.forEach(link -> all.put(link, now));
         return ImmutableMap.copyOf(all);
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof NeighbourPaths that
-                && connections.equals(that.connections)
-                && kept.equals(that.kept)
-                && receiveOnly.equals(that.receiveOnly)
-                && left.equals(that.left);
-    }
-
-    @Override
-    public int hashCode() {
-        return Objects.hash(connections, kept, receiveOnly, left);
-    }
-
-    @Override
-    public String toString() {
-        return "connections " + connections + ", kept " + kept + ", receive-only " + receiveOnly + ", left " + left;
     }
 }

@@ -48,7 +48,7 @@ public record PathMtuDiscovery(
         /** One of the heartbeats belongs to this report, and the others may belong to later ones. */
         Outstanding answered(int heartbeats) {
             int left = Math.max(0, count - 1);
-            return new Outstanding(left, Math.max(0, Math.min(left, covered + heartbeats - 1)));
+            return new Outstanding(left, Math.clamp(covered + heartbeats - 1, 0, left));
         }
     }
 
@@ -195,7 +195,7 @@ public record PathMtuDiscovery(
         ImmutableList.Builder<Integer> all = ImmutableList.builder();
         List<Integer> probeSizes = probeSizes(encapsulation);
         probeSizes.forEach(size -> all.addAll(Collections.nCopies(PROBES_PER_SIZE, size)));
-        return all.addAll(Collections.nCopies(EXTRA_PROBES, probeSizes.get(probeSizes.size() - 1)))
+        return all.addAll(Collections.nCopies(EXTRA_PROBES, probeSizes.getLast()))
                 .build();
     }
 

@@ -166,6 +166,10 @@ public final class FlowPlan {
     static final class Builder {
         private final Map<FlowMatch, Planned> flows = new LinkedHashMap<>();
 
+        void add(FlowMatch.Builder match, List<Action> actions, Purpose purpose) {
+            add(match.build(), actions, purpose);
+        }
+
         void add(FlowMatch match, List<Action> actions, Purpose purpose) {
             ActionChunks.forEachFlow(
                     match, actions, (link, part) -> flows.putIfAbsent(link, new Planned(part, purpose)));

@@ -23,7 +23,6 @@ import io.fastdp.controller.forwarding.routing.RoutingTable.PeerEntry;
 import io.fastdp.controller.forwarding.routing.RoutingTable.Relay;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.FlowMatch;
@@ -151,41 +150,31 @@ public final class FlowPlanner {
 
     private void planBroadcast() {
         List<Action> actions = builder.floodToPeers(builder.access().flood());
-        plan.add(fromContainers(MacRange.LOCAL_GROUP).build(), actions, Purpose.BROADCAST);
-        plan.add(fromContainers(MacRange.LOW_UNIVERSAL_GROUP).build(), actions, Purpose.BROADCAST);
+        plan.add(fromContainers(MacRange.LOCAL_GROUP), actions, Purpose.BROADCAST);
+        plan.add(fromContainers(MacRange.LOW_UNIVERSAL_GROUP), actions, Purpose.BROADCAST);
         for (int etherType : FrameKind.USUAL) {
-            plan.add(
-                    fromContainers(MacRange.HIGH_UNIVERSAL_GROUP)
-                            .etherType(etherType)
-                            .build(),
-                    actions,
-                    Purpose.BROADCAST);
+            plan.add(fromContainers(MacRange.HIGH_UNIVERSAL_GROUP).etherType(etherType), actions, Purpose.BROADCAST);
         }
     }
 
     private void planLocal() {
         for (MacAddress mac : state.endpoints().local().keySet()) {
-            FlowMatch match = fromContainers(MacRange.exactly(mac)).build();
+            FlowMatch.Builder match = fromContainers(MacRange.exactly(mac));
             builder.toLocalContainer(mac)
                     .ifPresent(
                             actions -> plan.add(match, actions, actions.isEmpty() ? Purpose.DROP : Purpose.TO_STATION));
         }
-        FlowMatch stp = fromContainers(MacRange.exactly(MacRange.SPANNING_TREE))
-                .etherTypeAbsent()
-                .build();
-        plan.add(stp, List.of(), Purpose.DROP);
+        plan.add(fromContainers(MacRange.exactly(MacRange.SPANNING_TREE)).etherTypeAbsent(), List.of(), Purpose.DROP);
         if (builder.access() instanceof ContainerPorts.Direct direct) {
             LocalSwitchingFlows.plan(direct, state.ports(), state.learning().stations(), plan);
         } else {
-            FlowMatch ownDevice =
-                    FlowMatch.builder().inPort(VportNumber.LOCAL).anyEthernet().build();
-            plan.add(ownDevice, List.of(), Purpose.DROP);
+            plan.add(FlowMatch.builder().inPort(VportNumber.LOCAL).anyEthernet(), List.of(), Purpose.DROP);
         }
     }
 
     private void planSleeve() {
         VportNumber sleeve = state.ports().sleeve();
-        plan.add(builder.access().arriving(sleeve).anyEthernet().build(), deliver(), Purpose.FROM_SLEEVE);
+        plan.add(builder.access().arriving(sleeve).anyEthernet(), deliver(), Purpose.FROM_SLEEVE);
     }
 
     private FlowMatch.Builder fromContainers(MacRange destination) {
@@ -224,12 +213,12 @@ public final class FlowPlanner {
 
     private void planAnnouncing(PeerEntry peer, PeerName from) {
         fromPeer(peer, from, MacRange.LOCAL, MacRange.UNICAST)
-                .ifPresent(match -> plan.add(match.build(), deliver(), Purpose.FROM_PEER));
+                .ifPresent(match -> plan.add(match, deliver(), Purpose.FROM_PEER));
         fromPeer(peer, from, MacRange.UNIVERSAL, MacRange.LOCAL_UNICAST)
-                .ifPresent(match -> plan.add(match.build(), deliver(), Purpose.FROM_PEER));
+                .ifPresent(match -> plan.add(match, deliver(), Purpose.FROM_PEER));
         for (int etherType : FrameKind.USUAL) {
             fromPeer(peer, from, MacRange.UNIVERSAL, MacRange.UNIVERSAL_UNICAST)
-                    .ifPresent(match -> plan.add(match.etherType(etherType).build(), deliver(), Purpose.FROM_PEER));
+                    .ifPresent(match -> plan.add(match.etherType(etherType), deliver(), Purpose.FROM_PEER));
         }
         planBroadcastFrom(peer, from, MacRange.ANY);
     }
@@ -237,7 +226,7 @@ public final class FlowPlanner {
     private void planLearned(PeerEntry peer, PeerName from, MacAddress mac) {
         for (MacRange destination : delivered(peer)) {
             fromPeer(peer, from, MacRange.exactly(mac), destination)
-                    .ifPresent(match -> plan.add(match.build(), deliver(), Purpose.FROM_PEER));
+                    .ifPresent(match -> plan.add(match, deliver(), Purpose.FROM_PEER));
         }
         planBroadcastFrom(peer, from, MacRange.exactly(mac));
     }
@@ -258,7 +247,7 @@ public final class FlowPlanner {
     private void planBroadcastFrom(PeerEntry peer, PeerName from, MacRange source) {
         fromPeer(peer, from, source, MacRange.GROUP)
                 .ifPresent(match -> plan.add(
-                        match.build(),
+                        match,
                         builder.deliverAndRelay(peer, Optional.of(from), deliver()),
                         Purpose.BROADCAST_FROM_PEER));
     }
@@ -268,31 +257,28 @@ public final class FlowPlanner {
     }
 
     private Optional<FlowMatch.Builder> fromPeer(PeerEntry peer, PeerName from, MacRange source, MacRange destination) {
-        return fromTunnel(peer.shortId(), routes.self(), from)
+        return fromTunnel(new TunnelId(peer.shortId(), routes.self()), from)
                 .map(match -> MacRange.ethernet(match, source, destination));
     }
 
     private void planPathMtu(PeerEntry peer) {
-        fromTunnel(routes.self(), peer.shortId(), peer.nextHop())
-                .ifPresent(match -> plan.add(match.anyEthernet().build(), deliver(), Purpose.PATH_MTU));
+        fromTunnel(new TunnelId(routes.self(), peer.shortId()), peer.nextHop())
+                .ifPresent(match -> plan.add(match.anyEthernet(), deliver(), Purpose.PATH_MTU));
     }
 
     private void planRelays() {
         for (Relay relay : routes.relays()) {
-            Optional<ShortId> source = builder.shortId(relay.source());
-            Optional<ShortId> destination = builder.shortId(relay.destination());
-            if (source.isEmpty() || destination.isEmpty() || relay.from().equals(relay.to())) {
-                continue;
+            if (!relay.from().equals(relay.to())) {
+                builder.tunnelId(relay.source(), relay.destination()).ifPresent(id -> planRelay(relay, id));
             }
-            planRelay(relay, source.get(), destination.get());
         }
     }
 
-    private void planRelay(Relay relay, ShortId source, ShortId destination) {
-        fromTunnel(source, destination, relay.from())
+    private void planRelay(Relay relay, TunnelId id) {
+        fromTunnel(id, relay.from())
                 .ifPresent(match ->
                         relay(match, builder.nextHop(relay.to()), relay.source(), relay.destination(), Purpose.RELAY));
-        fromTunnel(source, destination, relay.to())
+        fromTunnel(id, relay.to())
                 .ifPresent(match -> relay(
                         match,
                         builder.nextHopTowards(relay.source()),
@@ -305,7 +291,7 @@ public final class FlowPlanner {
             FlowMatch.Builder match, Optional<NextHop> hop, PeerName source, PeerName destination, Purpose purpose) {
         hop.map(onward -> builder.via(onward, source, destination))
                 .filter(actions -> !actions.isEmpty())
-                .ifPresent(actions -> plan.add(match.anyEthernet().build(), actions, purpose));
+                .ifPresent(actions -> plan.add(match.anyEthernet(), actions, purpose));
     }
 
     /** Heartbeats have flows so that the kernel's count of misses contains only unplanned frames. A kept path keeps its flow, because a restarted peer's first heartbeat may arrive before a new flow would. */
@@ -314,12 +300,11 @@ public final class FlowPlanner {
     }
 
     private void planHeartbeat(VxlanPath path) {
-        Optional<ShortId> shortId = builder.shortId(path.peer());
+        Optional<TunnelId> id = builder.tunnelId(path.peer(), state.self());
         Optional<VportNumber> vport = state.ports().vxlanFor(path);
-        if (shortId.isPresent() && vport.isPresent()) {
-            FlowMatch.Builder from = fromTunnel(shortId.get(), routes.self(), path, vport.get());
-            FlowMatch match =
-                    MacRange.ethernet(from, ZERO, ZERO).etherTypeAbsent().build();
+        if (id.isPresent() && vport.isPresent()) {
+            FlowMatch.Builder match = MacRange.ethernet(fromTunnel(id.get(), path, vport.get()), ZERO, ZERO)
+                    .etherTypeAbsent();
             plan.add(match, List.of(new Action.Userspace(state.ports().upcallPortId())), Purpose.HEARTBEAT);
         }
     }
@@ -348,10 +333,10 @@ public final class FlowPlanner {
         for (UnknownSenderLimiter.Sender sender :
                 state.learning().unknownSenders().dropped().all()) {
             if (sender.heartbeats()) {
-                drop(fromUnknown(sender, MacRange.UNIVERSAL, MacRange.UNIVERSAL));
+                drop(sender, MacRange.UNIVERSAL, MacRange.UNIVERSAL);
             } else {
-                drop(fromUnknown(sender, MacRange.ANY, MacRange.LOCAL));
-                drop(fromUnknown(sender, MacRange.LOCAL, MacRange.UNIVERSAL));
+                drop(sender, MacRange.ANY, MacRange.LOCAL);
+                drop(sender, MacRange.LOCAL, MacRange.UNIVERSAL);
             }
         }
     }
@@ -363,55 +348,38 @@ public final class FlowPlanner {
             FlowMatch.Builder match = to.delivered()
                     ? ContainerPorts.Direct.marked(ContainerPorts.Direct.DELIVERED)
                     : builder.access().fromContainers();
-            plan.add(
-                    MacRange.ethernet(match, MacRange.ANY, MacRange.exactly(to.mac()))
-                            .build(),
-                    List.of(),
-                    Purpose.TO_UNKNOWN);
+            plan.add(MacRange.ethernet(match, MacRange.ANY, MacRange.exactly(to.mac())), List.of(), Purpose.TO_UNKNOWN);
         }
     }
 
-    private void drop(FlowMatch match) {
-        plan.add(match, List.of(), Purpose.FROM_UNKNOWN);
-    }
-
-    private FlowMatch fromUnknown(UnknownSenderLimiter.Sender sender, MacRange source, MacRange destination) {
+    private void drop(UnknownSenderLimiter.Sender sender, MacRange source, MacRange destination) {
         FlowMatch.Builder match = builder.access().arriving(sender.vport()).tunnel(sender.remote(), sender.local());
-        return MacRange.ethernet(match, source, destination).build();
+        plan.add(MacRange.ethernet(match, source, destination), List.of(), Purpose.FROM_UNKNOWN);
     }
 
     private boolean planReactive(ReactiveFlowMatch flow, ReactiveFlowPolicy rules) {
         Optional<List<Action>> actions = rules.actions(flow);
         Optional<FlowMatch.Builder> base = flow.tunnel().isPresent()
                 ? passing(flow.tunnel().get())
-                : flow.vport()
-                        .map(builder.access()::arriving)
-                        .or(() -> Optional.of(builder.access().fromContainers()));
+                : Optional.of(flow.vport().map(builder.access()::arriving).orElseGet(builder.access()::fromContainers));
         if (actions.isEmpty() || base.isEmpty()) {
             return false;
         }
         MacRange.ethernet(base.get(), flow.source(), flow.destination());
-        plan.add(flow.kind().addTo(base.get()).build(), actions.get(), Purpose.REACTIVE);
+        plan.add(flow.kind().addTo(base.get()), actions.get(), Purpose.REACTIVE);
         return true;
     }
 
     private Optional<FlowMatch.Builder> passing(ReactiveFlowMatch.OverlayPath passage) {
-        Optional<ShortId> source = builder.shortId(passage.source());
-        Optional<ShortId> destination = builder.shortId(passage.destination());
-        return source.isPresent() && destination.isPresent()
-                ? fromTunnel(source.get(), destination.get(), passage.from())
-                : Optional.empty();
+        return builder.tunnelId(passage.source(), passage.destination()).flatMap(id -> fromTunnel(id, passage.from()));
     }
 
-    private Optional<FlowMatch.Builder> fromTunnel(ShortId source, ShortId destination, PeerName from) {
+    private Optional<FlowMatch.Builder> fromTunnel(TunnelId id, PeerName from) {
         return builder.path(from)
-                .flatMap(link ->
-                        state.ports().vxlanFor(link).map(vport -> fromTunnel(source, destination, link, vport)));
+                .flatMap(link -> state.ports().vxlanFor(link).map(vport -> fromTunnel(id, link, vport)));
     }
 
-    private FlowMatch.Builder fromTunnel(ShortId source, ShortId destination, VxlanPath from, VportNumber vport) {
-        return builder.access()
-                .arriving(vport)
-                .tunnel(new TunnelId(source, destination).value(), from.remote(), from.local());
+    private FlowMatch.Builder fromTunnel(TunnelId id, VxlanPath from, VportNumber vport) {
+        return builder.access().arriving(vport).tunnel(id.value(), from.remote(), from.local());
     }
 }

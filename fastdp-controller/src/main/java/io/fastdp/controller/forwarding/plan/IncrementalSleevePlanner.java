@@ -66,13 +66,10 @@ public final class IncrementalSleevePlanner {
         changed.addAll(state.endpoints().changedSince(before.endpoints(), rerouted));
         ImmutableMap.Builder<MacAddress, Optional<Hop>> endpoints = ImmutableMap.builder();
         for (MacAddress mac : changed) {
+            Optional<Hop> announced = state.endpoints().remote().peerOf(mac).map(hops::get);
             endpoints.put(
                     mac,
-                    state.endpoints()
-                            .remote()
-                            .peerOf(mac)
-                            .map(hops::get)
-                            .or(() -> state.learning().macs().locationOf(mac).map(hops::get)));
+                    announced.or(() -> state.learning().macs().locationOf(mac).map(hops::get)));
         }
         table.change(paths, endpoints.buildOrThrow());
     }

@@ -40,22 +40,18 @@ final class LocalSwitchingFlows {
                 .build();
         for (VportNumber vport : from) {
             FlowMatch.Builder group = Direct.marked(Direct.DELIVERED).inPort(vport);
-            plan.add(
-                    MacRange.ethernet(group, MacRange.ANY, MacRange.GROUP).build(),
-                    direct.flood(vport),
-                    Purpose.BROADCAST);
+            plan.add(MacRange.ethernet(group, MacRange.ANY, MacRange.GROUP), direct.flood(vport), Purpose.BROADCAST);
         }
     }
 
     private static void plan(MacAddress mac, VportNumber at, Direct direct, FlowPlan.Builder plan) {
         MacRange exactly = MacRange.exactly(mac);
         plan.add(
-                MacRange.ethernet(direct.arriving(at), exactly, MacRange.ANY).build(),
+                MacRange.ethernet(direct.arriving(at), exactly, MacRange.ANY),
                 List.of(new Action.Recirc(Direct.SWITCHED)),
                 Purpose.FROM_STATION);
         plan.add(
-                MacRange.ethernet(Direct.marked(Direct.DELIVERED), MacRange.ANY, exactly)
-                        .build(),
+                MacRange.ethernet(Direct.marked(Direct.DELIVERED), MacRange.ANY, exactly),
                 List.of(new Action.Output(at)),
                 Purpose.TO_STATION);
     }

@@ -111,19 +111,18 @@ final class TunnelPlanner {
             return;
         }
         Set<Role> roles = EnumSet.of(Role.DELIVERS);
-        add(
-                roles,
-                Role.BROADCASTS,
-                sending.isPresent() && routes.ownBroadcastTo().contains(name));
-        add(
-                roles,
-                Role.FLOODS,
-                sending.isPresent() && !state.endpoints().announcing().contains(name));
-        add(
-                roles,
-                Role.HEARTBEATS,
-                state.links().first(name, each -> each.excluded().isEmpty()).isPresent());
-        add(roles, Role.TO_SLEEVE, !builder.sleeveHops(peer.broadcastTo()).isEmpty());
+        if (sending.isPresent() && routes.ownBroadcastTo().contains(name)) {
+            roles.add(Role.BROADCASTS);
+        }
+        if (sending.isPresent() && !state.endpoints().announcing().contains(name)) {
+            roles.add(Role.FLOODS);
+        }
+        if (state.links().first(name, each -> each.excluded().isEmpty()).isPresent()) {
+            roles.add(Role.HEARTBEATS);
+        }
+        if (!builder.sleeveHops(peer.broadcastTo()).isEmpty()) {
+            roles.add(Role.TO_SLEEVE);
+        }
         ImmutableSet.Builder<TunnelId> copies = ImmutableSet.builder();
         for (PeerName next : peer.broadcastTo()) {
             if (sending(next).isPresent()) {
@@ -174,23 +173,15 @@ final class TunnelPlanner {
             return;
         }
         boolean inKernel = hop.get().inKernel().isPresent();
-        ImmutableSet<TunnelId> onward = builder.tunnelId(source, destination)
-                .map(TunnelId::reverse)
-                .filter(reverse -> inKernel)
-                .map(ImmutableSet::of)
-                .orElse(ImmutableSet.of());
+        Optional<TunnelId> id = inKernel ? builder.tunnelId(source, destination) : Optional.empty();
+        ImmutableSet<TunnelId> onward =
+                id.map(it -> ImmutableSet.of(it.reverse())).orElse(ImmutableSet.of());
         put(source, destination, path.get(), back, inKernel ? Set.of() : Set.of(Role.TO_SLEEVE), onward);
     }
 
     /** The path of frames to a peer, if the kernel sends them. */
     private Optional<VxlanPath> sending(PeerName peer) {
         return builder.nextHopTowards(peer).flatMap(NextHop::inKernel);
-    }
-
-    private static void add(Set<Role> roles, Role role, boolean has) {
-        if (has) {
-            roles.add(role);
-        }
     }
 
     /** The first device of an id stays. */

@@ -68,7 +68,7 @@ public final class RoutingTableBuilder {
                 peer,
                 shortId,
                 nextHop,
-                direct ? peer : hopBefore(self, peer, self).orElse(nextHop),
+                direct ? peer : previousHop(peer, self).orElse(nextHop),
                 direct ? Optional.of(peer) : broadcastFrom(peer),
                 ImmutableSet.copyOf(routes.broadcast(peer)));
     }
@@ -87,7 +87,7 @@ public final class RoutingTableBuilder {
         for (PeerName source : peers) {
             for (PeerName destination : routes.reachedButNotAdjacentTo(source)) {
                 if (peers.contains(destination)) {
-                    hopBefore(self, source, destination)
+                    previousHop(source, destination)
                             .ifPresent(from -> routes.unicast(destination)
                                     .ifPresent(to -> relays.add(new Relay(source, destination, from, to))));
                 }
@@ -97,17 +97,17 @@ public final class RoutingTableBuilder {
     }
 
     /**
-     * The peer from which {@code hop} receives frames on their path from {@code source} to {@code destination}; empty
+     * The peer from which this node receives frames on their path from {@code source} to {@code destination}; empty
      * if it is not on that path.
      */
-    private Optional<PeerName> hopBefore(PeerName hop, PeerName source, PeerName destination) {
+    private Optional<PeerName> previousHop(PeerName source, PeerName destination) {
         PeerName at = source;
         for (int steps = 0; steps < topology.peers().size(); steps++) {
             Optional<PeerName> next = routesOf(at).unicast(destination);
             if (next.isEmpty()) {
                 return Optional.empty();
             }
-            if (next.get().equals(hop)) {
+            if (next.get().equals(self)) {
                 return Optional.of(at);
             }
             if (next.get().equals(destination)) {
