@@ -12,6 +12,7 @@ import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.Flow;
@@ -58,14 +59,10 @@ public interface DataPath {
      * The kernel state that the previous agent or Weave Net's router left.
      *
      * @param shortId the short id with which that state sends, if it shows one; peers drop frames that carry another
-     * @param takeover hands the state to the forwarding tables; runs before they are first programmed
+     * @param takeover hands the state to the forwarding tables without interrupting traffic; runs before they are first
+     *     programmed
      */
-    record Inherited(Optional<ShortId> shortId, Takeover takeover) {}
-
-    /** Takes over inherited kernel state without interrupting traffic. */
-    interface Takeover {
-        void run() throws NetlinkException;
-    }
+    record Inherited(Optional<ShortId> shortId, NetlinkCalls.Action takeover) {}
 
     /**
      * Reads the inherited kernel state and changes nothing.

@@ -57,7 +57,7 @@ public record EndpointClaim(
     OptionalInt mtu() {
         return addresses.stream()
                 .mapToInt(InetAddresses::coerceToInteger)
-                .map(announced -> Math.max(MIN_MTU, Math.min(announced, MAX_MTU)))
+                .map(announced -> Math.clamp(announced, MIN_MTU, MAX_MTU))
                 .min();
     }
 

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,9 +57,9 @@ public final class EndpointGossip implements ComparedGossiper {
     private final Consumer<EndpointClaims> listener;
     private final AtomicReference<EndpointClaims> claims;
     private final AtomicReference<Optional<LocalState>> local = new AtomicReference<>(Optional.empty());
-    private final AtomicReference<OptionalInt> mtu;
-    private final AtomicLong malformed = new AtomicLong();
+    private final AtomicBoolean warned = new AtomicBoolean();
     private final TableOverflow overflow;
+    private volatile OptionalInt mtu;
     private volatile Set<MacAddress> inherited = Set.of();
 
     /** The last digest of each peer's claims. Confined to the mesh loop. */
@@ -81,7 +81,7 @@ public final class EndpointGossip implements ComparedGossiper {
     public EndpointGossip(PeerName self, EndpointClaims known, InstantSource clock, Consumer<EndpointClaims> listener) {
         this.self = self;
         this.claims = new AtomicReference<>(known);
-        this.mtu = new AtomicReference<>(known.mtu(self));
+        this.mtu = known.mtu(self);
         this.clock = clock;
         this.listener = listener;
         this.overflow = new TableOverflow(
@@ -97,11 +97,6 @@ public final class EndpointGossip implements ComparedGossiper {
 
     public TableOverflow overflow() {
         return overflow;
-    }
-
-    /** The number of received payloads that could not be decoded. */
-    public long malformed() {
-        return malformed.get();
     }
 
     /**
@@ -131,7 +126,7 @@ public final class EndpointGossip implements ComparedGossiper {
      */
     public void announceMtu(int octets) {
         OptionalInt announced = OptionalInt.of(octets);
-        mtu.set(announced);
+        mtu = announced;
         if (!claims().mtu(self).equals(announced)) {
             reassert();
         }
@@ -140,11 +135,7 @@ public final class EndpointGossip implements ComparedGossiper {
     /** Broadcasts that this node leaves permanently. */
     public void leave(GossipChannel channel) {
         local.set(Optional.empty());
-        List<EndpointClaim> made = claims().withdrawAll(self, clock.millis());
-        if (!made.isEmpty()) {
-            mergeAndNotify(known -> known.mergeOwn(made));
-            channel.broadcast(new ClaimBatch(made));
-        }
+        publish(channel, claims().withdrawAll(self, clock.millis()));
     }
 
     /** Removes expired withdrawals, and expired claims of peers that have left the mesh. */
@@ -222,7 +213,7 @@ public final class EndpointGossip implements ComparedGossiper {
             received = ClaimCodec.decode(payload);
         } catch (ProtocolException e) {
             // The neighbour may only have relayed the message, so its connection stays.
-            if (malformed.getAndIncrement() == 0) {
+            if (!warned.getAndSet(true)) {
                 LOG.warn("Ignored a message on channel {}: {}", CHANNEL, e.getMessage());
             }
             return List.of();
@@ -251,19 +242,17 @@ public final class EndpointGossip implements ComparedGossiper {
         if (wanted.isEmpty()) {
             return List.of();
         }
-        List<EndpointClaim> made = claims().claimsToAnnounce(
-                        self,
-                        wanted.get().endpoints(),
-                        requireNonNull(mtu.get()),
-                        clock.millis(),
-                        inherited,
-                        announced);
+        List<EndpointClaim> made =
+                claims().claimsToAnnounce(self, wanted.get().endpoints(), mtu, clock.millis(), inherited, announced);
+        publish(wanted.get().channel(), made);
+        return made;
+    }
 
+    private void publish(GossipChannel channel, List<EndpointClaim> made) {
         if (!made.isEmpty()) {
             mergeAndNotify(known -> known.mergeOwn(made));
-            wanted.get().channel().broadcast(new ClaimBatch(made));
+            channel.broadcast(new ClaimBatch(made));
         }
-        return made;
     }
 
     private List<EndpointClaim> mergeAndNotify(Function<EndpointClaims, EndpointClaims.Merge> change) {

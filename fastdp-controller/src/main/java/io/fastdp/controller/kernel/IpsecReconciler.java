@@ -6,6 +6,7 @@ import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.xfrm.AeadKey;
 import io.fastdp.netlink.xfrm.Association;
@@ -296,14 +297,9 @@ final class IpsecReconciler {
         return isOutbound(association) ? association.receiver() : association.sender();
     }
 
-    /** A request to the kernel. */
-    private interface Change {
-        void make() throws NetlinkException;
-    }
-
-    private void attempt(InetAddress remote, Change change) {
+    private void attempt(InetAddress remote, NetlinkCalls.Action change) {
         try {
-            change.make();
+            change.run();
         } catch (NetlinkException | IllegalStateException e) {
             LOG.warn("IPsec towards {} failed: {}", InetAddresses.toAddrString(remote), e.getMessage());
             String esp = remote instanceof Inet6Address ? "esp6" : "esp4";

@@ -6,7 +6,7 @@ import io.fastdp.controller.forwarding.path.AllowedSenders;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
 import io.fastdp.controller.forwarding.plan.CleartextGuardPlan;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
-import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.xfrm.Network;
 import io.fastdp.netlink.xfrm.Policy;
 import java.util.List;
@@ -22,35 +22,28 @@ import java.util.Set;
  * @param senders present if a {@link SenderFilter} may refuse unknown senders, in place of the IPsec policies that
  *     {@code encryption} has for that purpose
  * @param tables an action that brings the openvswitch flows or VXLAN devices to their desired state, through the {@link
- *     DataPathReconciler}
+ *     DataPathReconciler}; it runs on the programmer's thread, and is skipped if a newer plan is waiting
  * @param endpoints the remote addresses for which the bridge should have neighbour and forwarding (FDB) entries
  */
 public record KernelPlan(
         EncryptionPlan encryption,
         Optional<CleartextGuardPlan> guard,
         Optional<AllowedSenders> senders,
-        TableUpdate tables,
+        NetlinkCalls.Action tables,
         ReachableEndpoints endpoints) {
-
-    /** A plan without any nftables table. */
-    public KernelPlan(EncryptionPlan encryption, TableUpdate tables, ReachableEndpoints endpoints) {
-        this(encryption, Optional.empty(), Optional.empty(), tables, endpoints);
-    }
 
     /** The plan of a data path that checks senders itself. */
     public static KernelPlan of(
-            ForwardingState state, CleartextAllowlist cleartext, TableUpdate tables, ReachableEndpoints endpoints) {
+            ForwardingState state,
+            CleartextAllowlist cleartext,
+            NetlinkCalls.Action tables,
+            ReachableEndpoints endpoints) {
         return new KernelPlan(
                 ipsec(state, cleartext, cleartext),
                 CleartextGuardPlan.of(state, cleartext),
                 Optional.empty(),
                 tables,
                 endpoints);
-    }
-
-    /** Applies a data path's own part of a plan, on the programmer's thread. Skipped if a newer plan is waiting. */
-    public interface TableUpdate {
-        void apply() throws NetlinkException;
     }
 
     /** The IPsec for a state's connections, plus the policies that limit cleartext VXLAN to these senders and receivers. */

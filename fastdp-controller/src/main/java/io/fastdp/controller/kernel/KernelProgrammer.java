@@ -3,6 +3,7 @@ package io.fastdp.controller.kernel;
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import io.fastdp.base.concurrent.LatestValue;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.forwarding.ActionChunks;
@@ -133,8 +134,7 @@ public final class KernelProgrammer implements AutoCloseable {
      */
     public void start(Optional<InstalledIpsec> ipsec) {
         ipsec.ifPresentOrElse(
-                it -> encryption = new IpsecReconciler(it, events, () -> Duration.ofNanos(System.nanoTime())),
-                guard::replaceIpsec);
+                it -> encryption = new IpsecReconciler(it, events, MonotonicTime::now), guard::replaceIpsec);
         scheduler.later(ADOPTION_GRACE, "end of adoption", tables::endAdoption);
         scheduler.every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
         scheduler.every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
@@ -187,11 +187,6 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Runs other work on the same thread, in order with the plans and frames. */
     public KernelScheduler scheduler() {
         return scheduler;
-    }
-
-    /** Counters of the work done. */
-    public ProgrammerCounters counters() {
-        return counters;
     }
 
     /** Sets an action that runs on the programmer's thread when a plan may have changed how packets are forwarded. */
@@ -288,11 +283,6 @@ public final class KernelProgrammer implements AutoCloseable {
         batch.forEach(packet -> waiting -= packet.frame().remaining() + FRAME_OVERHEAD);
     }
 
-    /** Failures of the repeated work, until it succeeds, and problems that other parts add. */
-    public OpenProblems problems() {
-        return problems;
-    }
-
     private void applyNewest() throws NetlinkException {
         Optional<KernelPlan> want = newest.take();
         if (want.isEmpty()) {
@@ -303,7 +293,7 @@ public final class KernelProgrammer implements AutoCloseable {
         onChange.run();
         wantedEndpoints = want.get().endpoints().behind(wantedEndpoints.tunnels());
         try {
-            want.get().tables().apply();
+            want.get().tables().run();
             followPeerPorts();
         } finally {
             onChange.run();
@@ -383,7 +373,7 @@ public final class KernelProgrammer implements AutoCloseable {
     }
 
     private void convergeNeighbours() throws NetlinkException {
-        Set<MacAddress> changed = wantedEndpoints.changedSince(currentEndpoints);
+        Set<MacAddress> changed = wantedEndpoints.changedSince(currentEndpoints, Set.of());
         List<BridgeEndpoint> put = wantedEndpoints.among(changed);
         List<BridgeEndpoint> removed = currentEndpoints.among(changed);
         if (!put.equals(removed) && !neighbours.change(put, removed)) {

@@ -73,11 +73,6 @@ public record ReachableEndpoints(
                 .iterator();
     }
 
-    /** The addresses whose endpoint may have come, changed or gone. */
-    Set<MacAddress> changedSince(ReachableEndpoints before) {
-        return changedSince(before, Set.of());
-    }
-
     /** The addresses whose endpoint may have come, changed or gone, and all addresses of the peers that have moved. */
     public Set<MacAddress> changedSince(ReachableEndpoints before, Set<PeerName> moved) {
         Set<PeerName> otherwise = new HashSet<>(Sets.symmetricDifference(peers, before.peers));

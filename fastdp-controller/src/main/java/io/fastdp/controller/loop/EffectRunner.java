@@ -52,9 +52,7 @@ public final class EffectRunner implements AgentLoop.Output {
 
     private final DataPath dataPath;
     private final KernelProgrammer programmer;
-    private final OptionalInt fixedMtu;
-    private final int leastMtu;
-    private final PathMtuLookup paths;
+    private final Mtus mtus;
     private final OverlaySwitch overlay;
     private final Optional<SleeveForwarder> sleeve;
     private final Consumer<ImmutableMap<MacAddress, ImmutableSet<InetAddress>>> announcer;
@@ -81,9 +79,7 @@ public final class EffectRunner implements AgentLoop.Output {
             EventSink events) {
         this.dataPath = dataPath;
         this.programmer = programmer;
-        this.fixedMtu = mtus.fixed();
-        this.leastMtu = mtus.least();
-        this.paths = mtus.paths();
+        this.mtus = mtus;
         this.overlay = overlay;
         this.sleeve = sleeve;
         this.announcer = announcer;
@@ -149,25 +145,25 @@ public final class EffectRunner implements AgentLoop.Output {
     private void sendHeartbeat(Effect.SendHeartbeat effect) {
         NeighbourConnection neighbour = effect.neighbour();
         long connection = neighbour.connection();
-        int fits =
-                paths.innerMtu(neighbour.link().remote(), neighbour.encryption().isPresent());
+        int fits = mtus.paths()
+                .innerMtu(neighbour.link().remote(), neighbour.encryption().isPresent());
         int carries = neighbour.size().verified() > 0
                 ? Math.min(fits, neighbour.size().verified())
                 : fits;
-        if (carries < leastMtu && neighbour.sleeve().stage() != SleeveState.Stage.FAILED) {
+        if (carries < mtus.least() && neighbour.sleeve().stage() != SleeveState.Stage.FAILED) {
             // IPv6 senders never go below this MTU, and only sleeve can fragment their packets.
-            events.post(new AgentEvent.FastdpFailed(connection, FallbackReason.tooSmall(carries, leastMtu)));
+            events.post(new AgentEvent.FastdpFailed(connection, FallbackReason.tooSmall(carries, mtus.least())));
             return;
         }
         ImmutableList<Integer> sizes = neighbour.heartbeatSizes();
         for (int wanted : sizes) {
-            int size = wanted == PathMtuDiscovery.WEAVE_NET_SIZE ? fixedMtu.orElse(PodMtu.WEAVE_NET) : wanted;
+            int size = wanted == PathMtuDiscovery.WEAVE_NET_SIZE ? mtus.fixed().orElse(PodMtu.WEAVE_NET) : wanted;
             // A single heartbeat is capped at the path MTU, which the state may not know yet. Several heartbeats probe
             // which size arrives, so they keep their sizes.
             int sent = sizes.size() == 1 ? Math.min(fits, size) : size;
             programmer.sendHeartbeat(HeartbeatFrame.encode(neighbour.connectionUid(), sent), effect.actions());
         }
-        if (fixedMtu.isEmpty()
+        if (mtus.fixed().isEmpty()
                 && neighbour.heartbeats().answered()
                 && fits != neighbour.size().fits()
                 && fits != PathMtuLookup.UNKNOWN) {
@@ -180,9 +176,7 @@ public final class EffectRunner implements AgentLoop.Output {
     }
 
     private void announce(Effect.Announce effect) {
-        ImmutableMap<MacAddress, ImmutableSet<InetAddress>> ours =
-                ImmutableMap.copyOf(Maps.transformValues(effect.local(), LocalEndpoint::addresses));
-        announcer.accept(ours);
+        announcer.accept(ImmutableMap.copyOf(Maps.transformValues(effect.local(), LocalEndpoint::addresses)));
     }
 
     private void log(Effect.Log effect) {

@@ -7,6 +7,7 @@ import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -105,22 +106,10 @@ public final class LocalEndpointWatch implements Closeable {
             Consumer<LinkIndex> onTooManyAddresses)
             throws NetlinkException {
         RouteEvents events = RouteEvents.open(kernel, GROUPS);
-        RouteNetlink route;
-        try {
-            route = RouteNetlink.open(kernel);
-        } catch (NetlinkException e) {
-            events.close();
-            throw e;
-        }
-        LocalEndpointWatch endpoints = new LocalEndpointWatch(
-                events,
-                route,
-                new LocalEndpointTracker(bridge, routerPort, onTooManyAddresses),
-                bridge,
-                routerPort,
-                listener,
-                alarm,
-                notifications);
+        RouteNetlink route = NetlinkCalls.closingOnFailure(events::close, () -> RouteNetlink.open(kernel));
+        LocalEndpointTracker view = new LocalEndpointTracker(bridge, routerPort, onTooManyAddresses);
+        LocalEndpointWatch endpoints =
+                new LocalEndpointWatch(events, route, view, bridge, routerPort, listener, alarm, notifications);
         notifications.onSubscribed();
         endpoints.reader.start();
         return endpoints;

@@ -1,5 +1,6 @@
 package io.fastdp.controller.neighbour;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.device.BestEffort;
@@ -45,7 +46,7 @@ public final class NeighbourRelay implements Closeable {
     private final LinkIndex bridge;
     private final PeerPorts peers;
     private final Listener listener;
-    private final RateLimit limit = new RateLimit(BURST, REFILL, now());
+    private final RateLimit limit = new RateLimit(BURST, REFILL, MonotonicTime.now());
 
     private NeighbourRelay(
             RouteNetlink route,
@@ -130,7 +131,7 @@ public final class NeighbourRelay implements Closeable {
 
     private void handle(NeighbourSocket socket, byte[] frame) throws IOException {
         Optional<AddressAnnouncement> read = AddressAnnouncement.of(frame);
-        if (read.isEmpty() || !limit.acquire(now()).isZero()) {
+        if (read.isEmpty() || !limit.acquire(MonotonicTime.now()).isZero()) {
             return;
         }
         AddressAnnouncement notice = read.get();
@@ -166,10 +167,6 @@ public final class NeighbourRelay implements Closeable {
                 .map(FdbEntry::port)
                 .filter(port -> !peers.contains(port))
                 .isPresent();
-    }
-
-    private static Duration now() {
-        return Duration.ofNanos(System.nanoTime());
     }
 
     /** Ends the thread. */

@@ -77,7 +77,7 @@ public final class OverlaySwitch implements Overlay {
     private final KeyLimits limits;
     private final AtomicLong handles = new AtomicLong();
     private final AtomicLong renewals = new AtomicLong();
-    private final Map<Long, Open> open = new ConcurrentHashMap<>();
+    private final Map<Long, Connection> open = new ConcurrentHashMap<>();
 
     /** The overlays that both ends offer, in order. A legacy peer offers none; its messages have no overlay index. */
     private record Common(List<String> names, boolean legacy) {
@@ -91,14 +91,6 @@ public final class OverlaySwitch implements Overlay {
             return legacy
                     ? new ProtocolMessage.LegacyOverlay(tag, body)
                     : new ProtocolMessage.OverlayControl(names.indexOf(name), tag, body);
-        }
-    }
-
-    private record Open(OverlayLink link, Common common, Optional<KeyAgreement> keys) {
-        void send(String name, int tag, Octets body) {
-            if (common.has(name)) {
-                link.send(common.message(name, tag, body));
-            }
         }
     }
 
@@ -165,13 +157,14 @@ public final class OverlaySwitch implements Overlay {
                     "no overlays in common: " + excluded.get().text());
         }
         keys.ifPresent(agreed -> LOG.info("Setting up IPsec between {} and {}", self, setup.remote()));
-        open.put(handle, new Open(setup.link(), common, keys));
+        Connection connection = new Connection(handle, setup.link(), common, keys);
+        open.put(handle, connection);
         events.post(
                 new AgentEvent.ConnectionPrepared(neighbour(handle, setup, link, keys, excluded, common.has(SLEEVE))));
         if (common.has(SLEEVE)) {
             sleeve.ifPresent(it -> it.prepare(sleeve(handle, setup)));
         }
-        return new Connection(handle, common);
+        return connection;
     }
 
     private NeighbourConnection neighbour(
@@ -272,12 +265,16 @@ public final class OverlaySwitch implements Overlay {
     }
 
     private void send(long connection, String name, int tag, Octets body) {
-        with(connection, it -> it.send(name, tag, body));
+        with(connection, it -> {
+            if (it.common.has(name)) {
+                it.link.send(it.common.message(name, tag, body));
+            }
+        });
     }
 
     /** Does nothing if the connection has ended. */
-    private void with(long connection, Consumer<Open> then) {
-        Open it = open.get(connection);
+    private void with(long connection, Consumer<Connection> then) {
+        Connection it = open.get(connection);
         if (it != null) {
             then.accept(it);
         }
@@ -310,7 +307,7 @@ public final class OverlaySwitch implements Overlay {
     public void renewKey(long connection) {
         with(
                 connection,
-                it -> it.keys().ifPresent(keys -> {
+                it -> it.keys.ifPresent(keys -> {
                     renewals.incrementAndGet();
                     events.post(new AgentEvent.KeyGenerated(connection, keys.generate(random)));
                 }));
@@ -323,26 +320,30 @@ public final class OverlaySwitch implements Overlay {
 
     /** Tells the mesh that neither overlay can carry frames. */
     public void fail(long connection, String reason) {
-        with(connection, it -> it.link().failed(reason));
+        with(connection, it -> it.link.failed(reason));
     }
 
     /** Logs the verified MTU of sleeve, in Weave Net's words. */
     public void logMtu(long connection, int mtu) {
-        with(connection, it -> LOG.info("sleeve {}: Effective MTU verified at {}", it.link(), mtu));
+        with(connection, it -> LOG.info("sleeve {}: Effective MTU verified at {}", it.link, mtu));
     }
 
     /** Tells the mesh that the connection can carry frames. */
     public void establish(long connection) {
-        with(connection, it -> it.link().established());
+        with(connection, it -> it.link.established());
     }
 
     private final class Connection implements OverlayConnection {
         private final long handle;
+        private final OverlayLink link;
         private final Common common;
+        private final Optional<KeyAgreement> keys;
 
-        Connection(long handle, Common common) {
+        Connection(long handle, OverlayLink link, Common common, Optional<KeyAgreement> keys) {
             this.handle = handle;
+            this.link = link;
             this.common = common;
+            this.keys = keys;
         }
 
         @Override
@@ -355,8 +356,7 @@ public final class OverlaySwitch implements Overlay {
 
         @Override
         public void onControl(ProtocolMessage control) {
-            Open it = open.get(handle);
-            if (it == null) {
+            if (!open.containsKey(handle)) {
                 return;
             }
             if (control instanceof ProtocolMessage.OverlayControl message
@@ -365,7 +365,7 @@ public final class OverlaySwitch implements Overlay {
                 if (common.names().get(message.index()).equals(SLEEVE)) {
                     onSleeve(message.tag(), message.body());
                 } else {
-                    onFastdp(it, message);
+                    onFastdp(message);
                 }
             } else if (control instanceof ProtocolMessage.LegacyOverlay message && common.legacy()) {
                 onSleeve(message.tag(), message.body());
@@ -377,10 +377,10 @@ public final class OverlaySwitch implements Overlay {
                     .ifPresent(message -> sleeve.ifPresent(it -> it.receive(handle, message)));
         }
 
-        private void onFastdp(Open it, ProtocolMessage.OverlayControl message) {
+        private void onFastdp(ProtocolMessage.OverlayControl message) {
             switch (message.tag()) {
                 case HEARTBEAT_ACK -> events.post(new AgentEvent.HeartbeatAcknowledged(handle));
-                case INIT_SA_REMOTE -> keyOffered(it, message.body());
+                case INIT_SA_REMOTE -> keyOffered(message.body());
                 case HEARTBEAT_SENT -> events.post(new AgentEvent.HeartbeatCountRequested(handle));
                 case HEARTBEATS_HEARD -> {
                     if (message.body().length() > 0) {
@@ -392,13 +392,13 @@ public final class OverlaySwitch implements Overlay {
             }
         }
 
-        private void keyOffered(Open it, Octets offer) {
-            if (it.keys().isEmpty()) {
+        private void keyOffered(Octets offer) {
+            if (keys.isEmpty()) {
                 LOG.debug("Ignored a key for a connection that is not encrypted");
                 return;
             }
             try {
-                EspKey theirs = it.keys().get().theirs(offer);
+                EspKey theirs = keys.get().theirs(offer);
                 events.post(new AgentEvent.KeyAgreed(handle, theirs));
             } catch (IllegalArgumentException e) {
                 events.post(new AgentEvent.FastdpFailed(handle, "InitSARemote of the remote: " + e.getMessage()));

@@ -186,11 +186,10 @@ class EndpointGossipTest {
     }
 
     @Test
-    void aPayloadThatCannotBeReadIsCountedAndDropped() {
+    void aPayloadThatCannotBeReadIsDropped() {
         assertThat(gossip.onGossip(new byte[] {1, 2, 3})).isEmpty();
         assertThat(gossip.onBroadcast(peer(2), new byte[] {1, 0})).isEmpty();
 
-        assertThat(gossip.malformed()).isEqualTo(2);
         assertThat(heard).isEmpty();
     }
 

@@ -64,6 +64,6 @@ class ReachableEndpointsTest {
 
         assertThat(before.among(Set.of(STALE)).get(0).addresses()).isEqualTo(ADDRESS);
         assertThat(after.among(Set.of(STALE)).get(0).addresses()).isEmpty();
-        assertThat(after.changedSince(before)).contains(STALE);
+        assertThat(after.changedSince(before, Set.of())).contains(STALE);
     }
 }

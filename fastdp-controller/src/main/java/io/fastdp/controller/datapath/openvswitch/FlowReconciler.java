@@ -1,13 +1,14 @@
 package io.fastdp.controller.datapath.openvswitch;
 
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.plan.FlowPlan;
 import io.fastdp.controller.kernel.DataPathReconciler;
-import io.fastdp.controller.kernel.KernelPlan;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.DatapathIndex;
@@ -97,10 +98,15 @@ final class FlowReconciler implements DataPathReconciler {
             identified.add(new Flow(flow.match(), flow.actions(), Optional.of(ufid), flow.stats()));
             return Optional.of(ufid);
         });
-        Set<Integer> refused = gone.stream().map(FlowFailure::index).collect(Collectors.toSet());
-        return IntStream.range(0, identified.size())
+        return accepted(identified, gone);
+    }
+
+    /** The items of a batch that the kernel has not refused. */
+    private static <T> List<T> accepted(List<T> batch, List<FlowFailure> failures) {
+        Set<Integer> refused = failures.stream().map(FlowFailure::index).collect(Collectors.toSet());
+        return IntStream.range(0, batch.size())
                 .filter(i -> !refused.contains(i))
-                .mapToObj(identified::get)
+                .mapToObj(batch::get)
                 .toList();
     }
 
@@ -111,7 +117,7 @@ final class FlowReconciler implements DataPathReconciler {
     }
 
     /** Returns the update that installs a plan's flows. Unlike the update itself, any thread may call this. */
-    KernelPlan.TableUpdate want(FlowPlan plan) {
+    NetlinkCalls.Action want(FlowPlan plan) {
         counters.set(Count.WANTED, plan.size());
         return () -> converge(plan);
     }
@@ -169,10 +175,8 @@ final class FlowReconciler implements DataPathReconciler {
     }
 
     private void settle(List<FlowPut> puts, List<FlowFailure> failures, List<FlowPut> blocked) {
-        Set<Integer> refused = new HashSet<>();
         for (FlowFailure failure : failures) {
             FlowPut put = puts.get(failure.index());
-            refused.add(failure.index());
             if (failure.reason() == FlowFailure.Reason.OVERLAP) {
                 blocked.add(put);
             } else {
@@ -180,12 +184,7 @@ final class FlowReconciler implements DataPathReconciler {
                 LOG.warn("The kernel refused flow {}: {}", put, failure.error().getMessage());
             }
         }
-        List<FlowPut> done = new ArrayList<>(puts.size());
-        for (int i = 0; i < puts.size(); i++) {
-            if (!refused.contains(i)) {
-                done.add(puts.get(i));
-            }
-        }
+        List<FlowPut> done = accepted(puts, failures);
         table.put(done);
         counters.add(Count.PROGRAMMED, done.size());
     }
@@ -236,7 +235,7 @@ final class FlowReconciler implements DataPathReconciler {
     @Override
     public AgentEvent.FlowsUsed audit(Duration recent) throws NetlinkException {
         Set<Ufid> used = new HashSet<>();
-        Duration now = Duration.ofNanos(System.nanoTime());
+        Duration now = MonotonicTime.now();
         UfidChecksum found = new UfidChecksum();
         odp.flows().forEachTerse(datapath, summary -> {
             found.add(summary.ufid());

@@ -1,5 +1,6 @@
 package io.fastdp.controller.datapath.openvswitch;
 
+import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 import com.google.common.collect.Tables;
 import io.fastdp.controller.forwarding.plan.FlowPlan;
@@ -12,10 +13,8 @@ import io.fastdp.odp.FlowPut;
 import io.fastdp.odp.Ufid;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -111,7 +110,7 @@ final class FlowTable {
     Difference difference(FlowPlan plan) {
         List<FlowPut> puts = new ArrayList<>();
         // By identity, since hashing a match is the most expensive step here.
-        Set<Installed> kept = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<Installed> kept = Sets.newIdentityHashSet();
         plan.forEach((match, planned) -> compare(match, planned.actions(), puts, kept));
         List<Ufid> deletes = new ArrayList<>();
         installed.values().forEach(there -> {
@@ -125,7 +124,7 @@ final class FlowTable {
     /** The same if only the flows of these matches may differ from the plan. */
     Difference difference(FlowPlan plan, Set<FlowMatch> changed) {
         List<FlowPut> puts = new ArrayList<>();
-        Set<Installed> kept = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<Installed> kept = Sets.newIdentityHashSet();
         List<FlowMatch> gone = new ArrayList<>();
         for (FlowMatch match : changed) {
             plan.flow(match)

@@ -1,5 +1,6 @@
 package io.fastdp.controller.datapath.openvswitch;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.netlink.NetlinkException;
@@ -12,13 +13,11 @@ import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.Ufid;
 import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportNumber;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 
@@ -56,12 +55,7 @@ final class ForeignFlowRemover {
         List<Ufid> ufids = new ArrayList<>();
         List<FlowMatch> matches = new ArrayList<>();
         for (Flow flow : flows) {
-            Optional<Ufid> ufid = flow.ufid();
-            if (ufid.isPresent()) {
-                ufids.add(ufid.get());
-            } else {
-                matches.add(flow.match());
-            }
+            flow.ufid().ifPresentOrElse(ufids::add, () -> matches.add(flow.match()));
         }
         List<FlowFailure> failures = new ArrayList<>();
         if (!ufids.isEmpty()) {
@@ -92,7 +86,7 @@ final class ForeignFlowRemover {
         for (Vport vport : odp.vports().list(datapath)) {
             names.put(vport.number(), vport.name());
         }
-        FlowText text = FlowText.brief().withPortNames(names).at(Duration.ofNanos(System.nanoTime()));
+        FlowText text = FlowText.brief().withPortNames(names).at(MonotonicTime.now());
         for (Flow flow : unlogged) {
             log.warn(
                     "Removing a flow that another program put into our datapath (flows of others need a datapath of"

@@ -19,7 +19,6 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.Datapath;
-import io.fastdp.odp.DatapathFeature;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.OdpUnavailableException;
@@ -28,7 +27,6 @@ import io.fastdp.odp.VportNumber;
 import io.fastdp.odp.VportType;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -40,9 +38,6 @@ import java.util.Set;
  * next run can tell from it which {@link BridgeType} was being set up. Confined to one thread.
  */
 public final class OpenvswitchSetup {
-    private static final Set<DatapathFeature> FEATURES =
-            EnumSet.of(DatapathFeature.UNALIGNED, DatapathFeature.VPORT_PIDS);
-
     private final BridgePlan plan;
     private final RouteNetlink route;
     private final UndoLog undo = new UndoLog();
@@ -139,7 +134,7 @@ public final class OpenvswitchSetup {
 
     private static DatapathIndex createDatapath(OdpClient odp, String name) throws NetlinkException {
         try {
-            return odp.datapaths().create(name, FEATURES).index();
+            return odp.datapaths().create(name, UpcallRegistration.FEATURES).index();
         } catch (NetlinkException e) {
             if (e.is(Errno.EOPNOTSUPP)) {
                 return odp.datapaths().create(name, Set.of()).index();

@@ -12,6 +12,7 @@ import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.OdpEvent;
 import io.fastdp.odp.OdpEvents;
+import io.fastdp.odp.Vport;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,32 +90,29 @@ final class UpcallReconciler implements AutoCloseable {
     }
 
     private void onNotice(OdpEvent event) {
-        if (event instanceof OdpEvent.DatapathDeleted deleted) {
-            onDatapathDeleted(deleted);
-        } else if (event instanceof OdpEvent.VportChanged changed) {
-            onVportChanged(changed);
-        } else if (event instanceof OdpEvent.VportDeleted deleted) {
-            onVportDeleted(deleted);
+        switch (event) {
+            case OdpEvent.DatapathDeleted it -> onDatapathDeleted(it.datapath());
+            case OdpEvent.VportChanged it -> onVportChanged(it.vport());
+            case OdpEvent.VportDeleted it -> onVportDeleted(it);
+            default -> {}
         }
     }
 
-    private void onDatapathDeleted(OdpEvent.DatapathDeleted event) {
-        if (event.datapath().index().equals(datapath)) {
+    private void onDatapathDeleted(Datapath deleted) {
+        if (deleted.index().equals(datapath)) {
             LOG.error(
                     "Datapath {} was deleted by another program; nothing is forwarded until it is recreated",
-                    event.datapath().name());
+                    deleted.name());
         }
     }
 
     /** A new vport needs its receiver set. */
-    private void onVportChanged(OdpEvent.VportChanged event) {
-        boolean foreign = event.vport().datapath().equals(datapath)
-                && !event.vport().upcallPortIds().equals(upcalls.receivers());
-        if (foreign) {
+    private void onVportChanged(Vport vport) {
+        if (vport.datapath().equals(datapath) && !vport.upcallPortIds().equals(upcalls.receivers())) {
             try {
-                upcalls.claim(odp, datapath, event.vport().number());
+                upcalls.claim(odp, datapath, vport.number());
             } catch (NetlinkException e) {
-                LOG.warn("Cannot receive misses of vport {}: {}", event.vport().name(), e.getMessage());
+                LOG.warn("Cannot receive misses of vport {}: {}", vport.name(), e.getMessage());
             }
         }
     }

@@ -24,30 +24,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** The VXLAN vports of the agent's datapath: one for each UDP port in use. Confined to one thread. */
-final class VxlanVports {
+/**
+ * The VXLAN vports of the agent's datapath: one for each UDP port in use. Confined to one thread.
+ *
+ * @param receivers port ids for the misses of new vports
+ */
+record VxlanVports(RouteNetlink route, OdpClient odp, DatapathIndex datapath, List<Integer> receivers) {
     /** Attempts to create a vport, as older kernels free a UDP port only some time after its vport was deleted. */
     private static final int ATTEMPTS = 5;
 
     private static final long PAUSE_NANOS = 10_000_000;
 
-    private final RouteNetlink route;
-    private final OdpClient odp;
-    private final TunnelVports tunnels;
-    private final DatapathIndex datapath;
-    private final List<Integer> receivers;
-
-    /**
-     * The VXLAN vports of a datapath.
-     *
-     * @param receivers port ids for the misses of new vports
-     */
-    VxlanVports(RouteNetlink route, OdpClient odp, DatapathIndex datapath, List<Integer> receivers) {
-        this.route = route;
-        this.odp = odp;
-        this.tunnels = new TunnelVports(route, odp);
-        this.datapath = datapath;
-        this.receivers = List.copyOf(receivers);
+    private TunnelVports tunnels() {
+        return new TunnelVports(route, odp);
     }
 
     /** The existing vports by UDP port. */
@@ -59,7 +48,7 @@ final class VxlanVports {
         Map<Integer, Vport> found = new HashMap<>();
         for (Vport vport : odp.vports().list(datapath)) {
             if (vport.type() == VportType.VXLAN || DeviceNames.isVxlan(vport.name())) {
-                tunnels.udpPort(vport).ifPresent(port -> found.put(port, vport));
+                tunnels().udpPort(vport).ifPresent(port -> found.put(port, vport));
             }
         }
         return found;
@@ -73,7 +62,7 @@ final class VxlanVports {
         }
         removeDetachedDevice(udpPort);
         Vport made = create(new VportSpec.Vxlan(DeviceNames.vxlan(udpPort), udpPort));
-        undo.add(() -> tunnels.delete(made));
+        undo.add(() -> tunnels().delete(made));
         LinkSettings.disableIpv6(made.name());
         return made.number();
     }
@@ -110,14 +99,15 @@ final class VxlanVports {
 
     /** Detects a failure that kernels 4.2 and 4.3 do not report: if the port is in use, they leave the device down. */
     private Vport created(VportSpec.Vxlan spec) throws IOException {
-        Vport vport = tunnels.create(
-                datapath,
-                spec,
-                receivers,
-                () -> LinkSettings.present(route, DeviceNames.CAPTURE).index());
+        Vport vport = tunnels()
+                .create(
+                        datapath,
+                        spec,
+                        receivers,
+                        () -> LinkSettings.present(route, DeviceNames.CAPTURE).index());
         Optional<Link> device = route.links().get(spec.name());
         if (device.isPresent() && !device.get().isUp()) {
-            tunnels.delete(vport);
+            tunnels().delete(vport);
             throw new NetlinkException("bring " + spec.name() + " up", Errno.EADDRINUSE);
         }
         return vport;
@@ -143,7 +133,7 @@ final class VxlanVports {
     void remove(int udpPort) throws NetlinkException {
         Vport vport = byUdpPort().get(udpPort);
         if (vport != null) {
-            tunnels.delete(vport);
+            tunnels().delete(vport);
         }
     }
 }

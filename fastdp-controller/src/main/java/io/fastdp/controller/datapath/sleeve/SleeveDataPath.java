@@ -19,19 +19,7 @@ import java.util.Optional;
  * The data path of last resort: the agent captures frames on the bridge and forwards all of them over sleeve, Weave
  * Net's UDP encapsulation in user space. The kernel holds only the bridge's neighbour entries.
  */
-public final class SleeveDataPath implements DataPath {
-    private final CleartextAllowlist cleartext;
-    private final BridgeState devices;
-
-    public SleeveDataPath(BridgeState devices, CleartextAllowlist cleartext) {
-        this.cleartext = cleartext;
-        this.devices = devices;
-    }
-
-    @Override
-    public BridgeState devices() {
-        return devices;
-    }
+public record SleeveDataPath(BridgeState devices, CleartextAllowlist cleartext) implements DataPath {
 
     @Override
     public DatapathPorts ports(int vxlanPort) {

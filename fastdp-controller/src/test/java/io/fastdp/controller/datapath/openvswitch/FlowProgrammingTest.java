@@ -23,6 +23,7 @@ import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.MessageFlags;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -74,11 +75,14 @@ class FlowProgrammingTest {
     private final FakeOvsKernel kernel = new FakeOvsKernel();
     private final RecordedLog log = new RecordedLog();
     private final LinkedBlockingQueue<AgentEvent> events = new LinkedBlockingQueue<>();
+    private final OpenProblems problems = new OpenProblems();
     private final List<AutoCloseable> open = new ArrayList<>();
     private DatapathIndex datapath = new DatapathIndex(0);
 
     /** Those of the programmer that was started last. */
     private FlowReconciler flows;
+
+    private ProgrammerCounters counters = new ProgrammerCounters();
 
     @BeforeEach
     void makeDatapath() throws NetlinkException {
@@ -102,8 +106,7 @@ class FlowProgrammingTest {
         Policy policy = Policy.between(Direction.OUT, InetAddress.getByName("fd00::1"), peer, 6784, 1);
         KernelProgrammer programmer = started();
 
-        programmer.want(new KernelPlan(
-                EncryptionPlan.NOTHING.with(ImmutableSet.of(policy)), () -> {}, ReachableEndpoints.NONE));
+        programmer.want(kernelPlan(EncryptionPlan.NOTHING.with(ImmutableSet.of(policy)), () -> {}));
         run(programmer, () -> {});
 
         assertThat(events)
@@ -120,8 +123,8 @@ class FlowProgrammingTest {
         assertThat(table()).isEqualTo("""
                 in_port(1),eth(dst=02:00:00:00:00:01) -> 2
                 in_port(1),eth(dst=02:00:00:00:00:02) -> drop""");
-        assertThat(programmer.counters().get(Count.INSTALLED)).isEqualTo(2);
-        assertThat(programmer.counters().get(Count.WANTED)).isEqualTo(2);
+        assertThat(counters.get(Count.INSTALLED)).isEqualTo(2);
+        assertThat(counters.get(Count.WANTED)).isEqualTo(2);
     }
 
     @Test
@@ -136,9 +139,9 @@ class FlowProgrammingTest {
         run(second, flows::endAdoption);
 
         assertThat(kernel.flows(datapath)).isEqualTo(before);
-        assertThat(second.counters().get(Count.PROGRAMMED)).isZero();
-        assertThat(second.counters().get(Count.DELETED)).isZero();
-        assertThat(second.counters().get(Count.INSTALLED)).isEqualTo(2);
+        assertThat(counters.get(Count.PROGRAMMED)).isZero();
+        assertThat(counters.get(Count.DELETED)).isZero();
+        assertThat(counters.get(Count.INSTALLED)).isEqualTo(2);
     }
 
     @Test
@@ -152,7 +155,7 @@ class FlowProgrammingTest {
         Flow after = kernel.flows(datapath).get(0);
         assertThat(after.ufid()).isEqualTo(before.ufid());
         assertThat(after.actions()).containsExactly(BACK);
-        assertThat(programmer.counters().get(Count.DELETED)).isZero();
+        assertThat(counters.get(Count.DELETED)).isZero();
     }
 
     @Test
@@ -192,8 +195,8 @@ class FlowProgrammingTest {
         assertThat(kernel.flows(datapath))
                 .hasSize(2)
                 .allMatch(flow -> flow.ufid().isPresent());
-        assertThat(programmer.counters().get(Count.PROGRAMMED)).isZero();
-        assertThat(programmer.counters().get(Count.REPAIRED)).isZero();
+        assertThat(counters.get(Count.PROGRAMMED)).isZero();
+        assertThat(counters.get(Count.REPAIRED)).isZero();
         programmer.endAdoptionOfReleased();
         run(programmer, programmer::audit);
         assertThat(table()).isEqualTo("in_port(1),eth(dst=02:00:00:00:00:01) -> 2");
@@ -209,7 +212,6 @@ class FlowProgrammingTest {
         OdpClient recorded = OdpClient.open(RecordingTransport.around(kernel, sockets::add));
         open.add(recorded);
 
-        ProgrammerCounters counters = new ProgrammerCounters();
         flows = new FlowReconciler(recorded, datapath, counters, log);
         flows.adopt(found);
 
@@ -229,7 +231,7 @@ class FlowProgrammingTest {
         want(programmer, plan(to(1, OUT)));
 
         assertThat(table()).isEqualTo("in_port(1),eth(dst=02:00:00:00:00:01) -> 2");
-        assertThat(programmer.counters().get(Count.FAILED)).isZero();
+        assertThat(counters.get(Count.FAILED)).isZero();
     }
 
     @Test
@@ -257,7 +259,7 @@ class FlowProgrammingTest {
         run(programmer, programmer::audit);
 
         assertThat(table()).isEqualTo(wanted);
-        assertThat(programmer.counters().get(Count.REPAIRED)).isEqualTo(2);
+        assertThat(counters.get(Count.REPAIRED)).isEqualTo(2);
     }
 
     @Test
@@ -270,8 +272,8 @@ class FlowProgrammingTest {
         run(programmer, programmer::audit);
 
         assertThat(table()).isEqualTo(wanted);
-        assertThat(programmer.counters().get(Count.FOREIGN)).isEqualTo(1);
-        assertThat(programmer.counters().get(Count.REPAIRED)).isEqualTo(1);
+        assertThat(counters.get(Count.FOREIGN)).isEqualTo(1);
+        assertThat(counters.get(Count.REPAIRED)).isEqualTo(1);
         assertThat(log.lines())
                 .singleElement()
                 .asString()
@@ -290,7 +292,7 @@ class FlowProgrammingTest {
         }
 
         assertThat(kernel.flows(datapath)).isEmpty();
-        assertThat(programmer.counters().get(Count.FOREIGN)).isEqualTo(6);
+        assertThat(counters.get(Count.FOREIGN)).isEqualTo(6);
         assertThat(log.lines()).hasSize(2);
     }
 
@@ -333,7 +335,7 @@ class FlowProgrammingTest {
         run(programmer, flows::endAdoption);
 
         assertThat(kernel.flows(datapath)).isEmpty();
-        assertThat(programmer.counters().get(Count.FOREIGN)).isZero();
+        assertThat(counters.get(Count.FOREIGN)).isZero();
         assertThat(log.lines()).isEmpty();
     }
 
@@ -344,8 +346,8 @@ class FlowProgrammingTest {
 
         run(programmer, programmer::audit);
 
-        assertThat(programmer.counters().get(Count.REPAIRED)).isZero();
-        assertThat(programmer.counters().get(Count.PROGRAMMED)).isEqualTo(1);
+        assertThat(counters.get(Count.REPAIRED)).isZero();
+        assertThat(counters.get(Count.PROGRAMMED)).isEqualTo(1);
     }
 
     @Test
@@ -403,7 +405,7 @@ class FlowProgrammingTest {
         want(programmer, plan(to(50, OUT)));
 
         assertThat(table()).isEqualTo("in_port(1),eth(dst=02:00:00:00:00:32) -> 2");
-        assertThat(programmer.counters().get(Count.PROGRAMMED)).isLessThanOrEqualTo(2);
+        assertThat(counters.get(Count.PROGRAMMED)).isLessThanOrEqualTo(2);
     }
 
     @Test
@@ -413,7 +415,7 @@ class FlowProgrammingTest {
 
         want(programmer, plan(to(1, OUT), to(2, OUT)));
         assertThat(kernel.flows(datapath)).hasSize(1);
-        assertThat(programmer.counters().get(Count.FAILED)).isEqualTo(1);
+        assertThat(counters.get(Count.FAILED)).isEqualTo(1);
 
         want(programmer, plan(to(1, OUT), to(2, OUT), to(3, OUT)));
         assertThat(kernel.flows(datapath)).hasSize(3);
@@ -486,7 +488,7 @@ class FlowProgrammingTest {
                 .hasSizeBetween(most / 2, most + 1)
                 .last()
                 .satisfies(heartbeat -> assertThat(heartbeat.actions()).containsExactly(BACK));
-        assertThat(programmer.counters().get(Count.DROPPED_FRAMES)).isEqualTo(200 - (sent.size() - 1));
+        assertThat(counters.get(Count.DROPPED_FRAMES)).isEqualTo(200 - (sent.size() - 1));
         programmer.forward(new byte[14], List.of(OUT));
         run(programmer, () -> {});
         assertThat(kernel.takeExecutions()).as("once there is room again").hasSize(1);
@@ -501,7 +503,7 @@ class FlowProgrammingTest {
 
         want(programmer, plan(to(1, OUT)));
 
-        assertThat(programmer.counters().get(Count.FAILED)).isEqualTo(1);
+        assertThat(counters.get(Count.FAILED)).isEqualTo(1);
         assertThat(kernel.flows(datapath)).hasSize(1);
     }
 
@@ -512,7 +514,7 @@ class FlowProgrammingTest {
         BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
 
         programmer.scheduler().every(Duration.ofMillis(5), "devices", () -> {
-            seen.add(programmer.problems().all().stream().map(Problem::text).toList());
+            seen.add(problems.all().stream().map(Problem::text).toList());
             if (broken.get()) {
                 throw new IllegalStateException("on purpose");
             }
@@ -548,10 +550,10 @@ class FlowProgrammingTest {
 
     @Test
     void withoutADatapathOnlyLearntAddressesAge() throws Exception {
-        KernelProgrammer programmer = started(DataPathReconciler.NONE, new ProgrammerCounters());
+        KernelProgrammer programmer = started(DataPathReconciler.NONE);
 
         programmer.send(new byte[60], List.of(OUT));
-        programmer.want(new KernelPlan(EncryptionPlan.NOTHING, () -> {}, ReachableEndpoints.NONE));
+        programmer.want(kernelPlan(EncryptionPlan.NOTHING, () -> {}));
         programmer.endAdoption();
         run(programmer, () -> {});
 
@@ -567,17 +569,21 @@ class FlowProgrammingTest {
     }
 
     private KernelProgrammer started() throws NetlinkException {
-        ProgrammerCounters counters = new ProgrammerCounters();
+        counters = new ProgrammerCounters();
         flows = new FlowReconciler(client(), datapath, counters, log);
         flows.adopt(client().flows().dump(datapath));
-        return started(flows, counters);
+        return started(flows);
     }
 
     private KernelPlan kernelPlan(FlowPlan plan) {
-        return new KernelPlan(EncryptionPlan.NOTHING, flows.want(plan), ReachableEndpoints.NONE);
+        return kernelPlan(EncryptionPlan.NOTHING, flows.want(plan));
     }
 
-    private KernelProgrammer started(DataPathReconciler tables, ProgrammerCounters counters) throws NetlinkException {
+    private static KernelPlan kernelPlan(EncryptionPlan encryption, NetlinkCalls.Action tables) {
+        return new KernelPlan(encryption, Optional.empty(), Optional.empty(), tables, ReachableEndpoints.NONE);
+    }
+
+    private KernelProgrammer started(DataPathReconciler tables) throws NetlinkException {
         RouteNetlink route = RouteNetlink.open(new FakeRouteKernel());
         open.add(route);
         KernelProgrammer programmer = new KernelProgrammer(
@@ -586,7 +592,7 @@ class FlowProgrammingTest {
                 new BridgeNeighbours(route, new LinkIndex(1), new PeerPorts(Optional.of(new LinkIndex(2)))),
                 events::add,
                 counters,
-                new OpenProblems());
+                problems);
         open.add(0, programmer);
         programmer.start(Optional.empty());
         return programmer;
