@@ -10,9 +10,9 @@ import io.fastdp.firewall.iptables.IptablesBackend;
 import io.fastdp.firewall.iptables.IptablesTables;
 import io.fastdp.netlink.IpVersion;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,7 +99,7 @@ final class BackendSelector implements AutoCloseable {
         }
     }
 
-    private void change(BackendChoice next, Optional<Iptables> legacy, Optional<Iptables> nft) throws IOException {
+    private void change(BackendChoice next, Optional<Iptables> legacy, Optional<Iptables> nft) {
         if (next == choice) {
             return;
         }
@@ -110,19 +110,14 @@ final class BackendSelector implements AutoCloseable {
             case NFT -> nft.map(this::backend);
         };
         choice = next;
+        String name = current.map(RuleBackend::name).orElse("none");
         LOG.info(
                 "Host firewall rules{} use the backend {}",
                 RulesStatus.logSuffix(family),
-                Iptables.withProgramName(family, current.map(RuleBackend::name).orElse("none")));
-        for (Optional<Iptables> other : Arrays.asList(legacy, nft)) {
-            if (other.isPresent()
-                    && !other.get()
-                            .flavour()
-                            .text()
-                            .equals(current.map(RuleBackend::name).orElse(""))) {
-                clean(new IptablesBackend(other.get(), Optional.empty(), known, MonotonicTime::now));
-            }
-        }
+                Iptables.withProgramName(family, name));
+        Stream.concat(legacy.stream(), nft.stream())
+                .filter(other -> !other.flavour().text().equals(name))
+                .forEach(other -> clean(new IptablesBackend(other, Optional.empty(), known, MonotonicTime::now)));
         if (next != BackendChoice.NFTABLES && nftables.isPresent()) {
             clean(nftables.get());
         }

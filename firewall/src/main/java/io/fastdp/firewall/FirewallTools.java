@@ -7,6 +7,7 @@ import io.fastdp.firewall.iptables.Iptables.Flavour;
 import io.fastdp.firewall.nftables.NftablesBackend;
 import io.fastdp.firewall.nftables.ThirdPartyTables;
 import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftNetlink;
@@ -51,15 +52,11 @@ interface FirewallTools {
             public Optional<RuleBackend> nftables() {
                 try {
                     NftNetlink nft = NftNetlink.open(kernel);
-                    try {
-                        nft.generation();
-                        return Optional.of(new NftablesBackend(nft, family));
-                    } catch (NetlinkException e) {
-                        nft.close();
-                        return absent(e);
-                    }
+                    NetlinkCalls.closingOnFailure(nft::close, nft::generation);
+                    return Optional.of(new NftablesBackend(nft, family));
                 } catch (NetlinkException e) {
-                    return absent(e);
+                    logAbsence(e);
+                    return Optional.empty();
                 }
             }
 
@@ -68,15 +65,14 @@ interface FirewallTools {
                 try (NftNetlink nft = NftNetlink.open(kernel)) {
                     return ThirdPartyTables.droppingTables(nft, family, bridge);
                 } catch (NetlinkException e) {
-                    absent(e);
+                    logAbsence(e);
                     return List.of();
                 }
             }
 
-            private Optional<RuleBackend> absent(NetlinkException reason) {
+            private static void logAbsence(NetlinkException reason) {
                 LoggerFactory.getLogger(FirewallTools.class)
                         .debug("The kernel does not support nftables: {}", reason.getMessage());
-                return Optional.empty();
             }
         };
     }

@@ -2,6 +2,8 @@ package io.fastdp.firewall;
 
 import com.google.common.collect.ObjectArrays;
 import io.fastdp.firewall.HostRulesReconciler.ExposedNetwork;
+import io.fastdp.firewall.HostRulesReconciler.Ipv6State;
+import io.fastdp.firewall.HostRulesReconciler.State;
 import io.fastdp.firewall.backend.FilterMatch;
 import io.fastdp.firewall.backend.FilterMatch.ConnectionState;
 import io.fastdp.firewall.backend.FilterMatch.Protocol;
@@ -30,7 +32,7 @@ final class HostRulesPlanner {
     private HostRulesPlanner() {}
 
     /** Returns the IPv4 rules. */
-    static HostRules ipv4(RuleOptions options, HostRulesReconciler.State facts) {
+    static HostRules ipv4(RuleOptions options, State facts) {
         if (!options.routed()) {
             return bridgedOnly(options, input(options, List.of()));
         }
@@ -52,12 +54,7 @@ final class HostRulesPlanner {
      * Returns the IPv6 rules. Weave Net's policy controller does not filter IPv6, so all IPv6 traffic of containers is
      * dropped while that controller is in charge.
      */
-    static HostRules ipv6(
-            RuleOptions options,
-            HostRulesReconciler.Ipv6State facts,
-            boolean joined,
-            List<IpPrefix> bridged,
-            List<RoutedAccess> routed) {
+    static HostRules ipv6(RuleOptions options, State facts, Ipv6State ipv6) {
         List<FilterRule> input = new ArrayList<>();
         options.docker().ifPresent(docker -> blockMeshPorts(options, input, FilterMatch.in(docker.name())));
         if (!options.routed()) {
@@ -72,9 +69,9 @@ final class HostRulesPlanner {
                         : forward(options),
                 options.expectPolicy()
                         ? Optional.empty()
-                        : Optional.of(expose(facts.networks(), routed, IpVersion.IPV6)),
-                Masquerading.joinedBridgeExemption(options, joined),
-                Masquerading.ipv6Rules(options, facts, bridged),
+                        : Optional.of(expose(ipv6.networks(), facts.routed(), IpVersion.IPV6)),
+                Masquerading.joinedBridgeExemption(options, facts.joined()),
+                Masquerading.ipv6Rules(options, ipv6, facts.bridged()),
                 Optional.empty());
     }
 
@@ -94,23 +91,12 @@ final class HostRulesPlanner {
     }
 
     /** Returns all rules that an agent may have left in shared chains, with or without a policy controller. */
-    static Set<FilterRule> known(RuleOptions options) {
-        return known(options, IpVersion.IPV4);
-    }
-
     static Set<FilterRule> known(RuleOptions options, IpVersion family) {
+        State joined = new State(List.of(), List.of(), true, Optional.empty(), List.of(), List.of());
         Set<FilterRule> known = new HashSet<>();
         for (boolean policy : new boolean[] {false, true}) {
-            HostRules rules = family == IpVersion.IPV4
-                    ? ipv4(
-                            options.expecting(policy).withNatTraversal(),
-                            new HostRulesReconciler.State(List.of(), List.of(), true))
-                    : ipv6(
-                            options.expecting(policy).withNatTraversal(),
-                            new HostRulesReconciler.Ipv6State(List.of(), List.of(), true),
-                            true,
-                            List.of(),
-                            List.of());
+            RuleOptions variant = options.expecting(policy).withNatTraversal();
+            HostRules rules = family == IpVersion.IPV4 ? ipv4(variant, joined) : ipv6(variant, joined, Ipv6State.NONE);
             known.addAll(rules.input());
             known.addAll(rules.forward());
             known.addAll(rules.bridged());

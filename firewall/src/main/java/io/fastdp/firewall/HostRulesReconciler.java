@@ -1,5 +1,6 @@
 package io.fastdp.firewall;
 
+import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.file.AgentFile;
@@ -127,17 +128,12 @@ public final class HostRulesReconciler implements AutoCloseable {
      * Updates the rules after the state has changed. The result completes when that is done, or after a short timeout.
      */
     public CompletionStage<Void> changed() {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        try {
-            thread.execute(() -> {
-                requestScan(); // the user may have just started Docker, so scan the host again
-                reconcile();
-                done.complete(null);
-            });
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedFuture(null); // the agent is shutting down
-        }
-        return done.completeOnTimeout(null, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Boolean> done = onThread(() -> {
+            requestScan(); // the user may have just started Docker, so scan the host again
+            reconcile();
+            return isSettled;
+        });
+        return done.<Void>handle((_, _) -> null).completeOnTimeout(null, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -169,7 +165,7 @@ public final class HostRulesReconciler implements AutoCloseable {
         });
     }
 
-    private CompletionStage<Boolean> onThread(Callable<Boolean> work) {
+    private CompletableFuture<Boolean> onThread(Callable<Boolean> work) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         try {
             thread.execute(() -> {
@@ -236,7 +232,7 @@ public final class HostRulesReconciler implements AutoCloseable {
                             : it)
                     .map(ofIpv4::and)
                     .orElse(ofIpv4);
-            return other.compareTo(delay) < 0 ? other : delay;
+            return Comparators.min(delay, other);
         } catch (IOException e) {
             ipv4.fail(e);
             status = ipv4.status();
@@ -254,8 +250,7 @@ public final class HostRulesReconciler implements AutoCloseable {
             rules = rules == null ? ipv6Factory.get() : rules;
             ipv6 = rules;
             return Optional.of(rules.reconcile(
-                    HostRulesPlanner.ipv6(wanted, now.ipv6().get(), now.joined(), now.bridged(), now.routed()),
-                    () -> {}));
+                    HostRulesPlanner.ipv6(wanted, now, now.ipv6().get()), () -> {}));
         }
         if (rules != null && rules.remove()) {
             ipv6 = null;
@@ -295,22 +290,15 @@ public final class HostRulesReconciler implements AutoCloseable {
             List<Cidr> services,
             List<IpPrefix> bridged,
             List<RoutedAccess> routed) {
-        /** A state without Service ranges. */
+        /** A state without Service ranges and bridged networks. */
         public State(
                 List<ExposedAddress> exposures,
                 List<Cidr> owned,
                 boolean joined,
                 Optional<Ipv6State> ipv6,
-                List<DnsAllowRules> dns) {
-            this(exposures, owned, joined, ipv6, dns, List.of(), List.of(), List.of());
-        }
-
-        State(List<ExposedAddress> exposures, List<Cidr> owned, boolean joined, Optional<Ipv6State> ipv6) {
-            this(exposures, owned, joined, ipv6, List.of());
-        }
-
-        State(List<ExposedAddress> exposures, List<Cidr> owned, boolean joined) {
-            this(exposures, owned, joined, Optional.empty());
+                List<DnsAllowRules> dns,
+                List<RoutedAccess> routed) {
+            this(exposures, owned, joined, ipv6, dns, List.of(), List.of(), routed);
         }
 
         public State {
@@ -330,23 +318,10 @@ public final class HostRulesReconciler implements AutoCloseable {
             return new State(exposures, owned, joined, ipv6, dns, services, networks, routed);
         }
 
-        /** The same state with these limits of routed connections. */
-        public State withRouted(List<RoutedAccess> limits) {
-            return new State(exposures, owned, joined, ipv6, dns, services, bridged, limits);
-        }
-
         /** The same state, with IPv6 rules even if the host has no IPv6 network, if they are needed. */
         public State withIpv6Rules(boolean areNeeded) {
             return areNeeded && ipv6.isEmpty()
-                    ? new State(
-                            exposures,
-                            owned,
-                            joined,
-                            Optional.of(new Ipv6State(List.of(), List.of(), false)),
-                            dns,
-                            services,
-                            bridged,
-                            routed)
+                    ? new State(exposures, owned, joined, Optional.of(Ipv6State.NONE), dns, services, bridged, routed)
                     : this;
         }
     }
@@ -358,7 +333,9 @@ public final class HostRulesReconciler implements AutoCloseable {
      * @param owned the IPv6 ranges that this node owns
      * @param masquerade false with {@code --no-masq6}
      */
-    public record Ipv6State(List<ExposedNetwork> networks, List<IpPrefix> owned, boolean masquerade) {}
+    public record Ipv6State(List<ExposedNetwork> networks, List<IpPrefix> owned, boolean masquerade) {
+        static final Ipv6State NONE = new Ipv6State(List.of(), List.of(), false);
+    }
 
     /**
      * An exposed container subnet of either IP family. Immutable.

@@ -7,16 +7,14 @@ import io.fastdp.firewall.iptables.Iptables.Flavour;
 import io.fastdp.firewall.iptables.IptablesSyntax;
 import io.fastdp.firewall.iptables.IptablesTables;
 import io.fastdp.firewall.nftables.NftablesBackend;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftNetlink;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The result of scanning this host for the agent's firewall rules: which backends hold them, and whether they work.
@@ -35,21 +33,16 @@ public record InstalledRules(List<String> backends, String problem) {
      */
     public static InstalledRules scan(NetlinkKernel kernel, String bridge) throws IOException {
         FirewallTools tools = FirewallTools.host(kernel);
-        Map<Flavour, IptablesTables> tables = new EnumMap<>(Flavour.class);
-        for (Flavour flavour : Flavour.values()) {
-            Optional<Iptables> programs = tools.iptables(flavour);
-            if (programs.isPresent()) {
-                tables.put(flavour, programs.get().read());
-            }
-        }
+        Optional<IptablesTables> legacy = read(tools.iptables(Flavour.LEGACY));
+        Optional<IptablesTables> nft = read(tools.iptables(Flavour.NFT));
         Optional<RuleBackend> nftables = tools.nftables();
         nftables.ifPresent(RuleBackend::close);
-        HostScan seen = new HostScan(
-                Optional.ofNullable(tables.get(Flavour.LEGACY)),
-                Optional.ofNullable(tables.get(Flavour.NFT)),
-                nftables.isPresent(),
-                tools.droppingTables(bridge));
+        HostScan seen = new HostScan(legacy, nft, nftables.isPresent(), tools.droppingTables(bridge));
         return of(seen, nftables.isPresent() && hasTable(kernel), bridge);
+    }
+
+    private static Optional<IptablesTables> read(Optional<Iptables> programs) throws IOException {
+        return programs.isPresent() ? Optional.of(programs.get().read()) : Optional.empty();
     }
 
     private static boolean hasTable(NetlinkKernel kernel) throws IOException {
@@ -74,12 +67,11 @@ public record InstalledRules(List<String> backends, String problem) {
     }
 
     private static boolean forwards(IptablesTables tables, String bridge) {
-        RuleOptions options = RuleOptions.ofBridge(bridge);
-        Set<List<String>> ours = HostRulesPlanner.known(options).stream()
-                .map(rule -> IptablesSyntax.canonical(IptablesSyntax.words(rule)))
-                .collect(Collectors.toUnmodifiableSet());
+        Set<List<String>> ours =
+                IptablesSyntax.canonical(HostRulesPlanner.known(RuleOptions.ofBridge(bridge), IpVersion.IPV4));
         return tables.rules("filter", "FORWARD").stream()
-                .anyMatch(rule -> ours.contains(IptablesSyntax.canonical(rule)));
+                .map(IptablesSyntax::canonical)
+                .anyMatch(ours::contains);
     }
 
     private static String name(BackendChoice choice) {

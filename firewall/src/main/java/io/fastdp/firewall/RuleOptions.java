@@ -29,17 +29,6 @@ public record RuleOptions(
         boolean natTraversal) {
     public static final String WIREGUARD_DEVICE = "vethwe-wg";
 
-    /** The options of a network whose packets the host routes. */
-    public RuleOptions(
-            String bridge,
-            boolean expectPolicy,
-            boolean masqueradeOwned,
-            OptionalInt controlPort,
-            int meshPort,
-            Optional<DockerBridge> docker) {
-        this(bridge, expectPolicy, masqueradeOwned, controlPort, meshPort, docker, true, false);
-    }
-
     /**
      * Docker's default bridge.
      *
@@ -59,6 +48,6 @@ public record RuleOptions(
 
     /** Returns options for recognising existing rules. The mesh port is unset, because only Docker's rules use it. */
     static RuleOptions ofBridge(String bridge) {
-        return new RuleOptions(bridge, false, true, OptionalInt.empty(), 0, Optional.empty());
+        return new RuleOptions(bridge, false, true, OptionalInt.empty(), 0, Optional.empty(), true, false);
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.firewall;
 
 import io.fastdp.base.concurrent.MonotonicTime;
+import io.fastdp.firewall.backend.FilterRule;
 import io.fastdp.firewall.backend.HostRules;
 import io.fastdp.firewall.backend.RuleBackend;
 import io.fastdp.firewall.iptables.IpSet;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Removes all firewall rules that an agent or Weave Net's router added to the host. */
 public final class RulesRemoval {
@@ -29,7 +31,7 @@ public final class RulesRemoval {
      * @throws IOException with a message for the operator; the other backends are still cleaned
      */
     public static List<String> removeAll(NetlinkKernel kernel, String bridge) throws IOException {
-        List<String> removed = new ArrayList<>(removeAll(FirewallTools.host(kernel), bridge));
+        List<String> removed = new ArrayList<>(removeAll(FirewallTools.host(kernel), IpVersion.IPV4, bridge));
         if (Sysctl.hasIpv6()) {
             removeAll(FirewallTools.host(kernel, IpVersion.IPV6), IpVersion.IPV6, bridge)
                     .forEach(what -> removed.add(Iptables.withProgramName(IpVersion.IPV6, what) + " for IPv6"));
@@ -37,17 +39,13 @@ public final class RulesRemoval {
         return removed;
     }
 
-    static List<String> removeAll(FirewallTools tools, String bridge) throws IOException {
-        return removeAll(tools, IpVersion.IPV4, bridge);
-    }
-
     private static List<String> removeAll(FirewallTools tools, IpVersion family, String bridge) throws IOException {
-        RuleOptions options = RuleOptions.ofBridge(bridge);
+        Set<FilterRule> known = HostRulesPlanner.known(RuleOptions.ofBridge(bridge), family);
         List<RuleBackend> backends = new ArrayList<>();
         for (Flavour flavour : Flavour.values()) {
             tools.iptables(flavour)
-                    .ifPresent(programs -> backends.add(new IptablesBackend(
-                            programs, Optional.empty(), HostRulesPlanner.known(options, family), MonotonicTime::now)));
+                    .ifPresent(programs ->
+                            backends.add(new IptablesBackend(programs, Optional.empty(), known, MonotonicTime::now)));
         }
         tools.nftables().ifPresent(backends::add);
         List<String> removed = new ArrayList<>();

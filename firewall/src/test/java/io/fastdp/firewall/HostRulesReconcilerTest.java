@@ -27,7 +27,7 @@ class HostRulesReconcilerTest {
     private final FakeIpSet sets = new FakeIpSet();
     private final Tools tools = new Tools();
     private final Tools ofIpv6 = new Tools();
-    private volatile HostRulesReconciler.State facts = new HostRulesReconciler.State(List.of(), List.of(), false);
+    private volatile HostRulesReconciler.State facts = SampleRules.state(List.of(), List.of(), false);
     private Optional<HostRulesReconciler> reconciler = Optional.empty();
 
     private final class Tools implements FirewallTools {
@@ -123,7 +123,7 @@ class HostRulesReconcilerTest {
     void exposingWaitsForTheRules() throws IOException {
         HostRulesReconciler made = reconciler(FirewallMode.AUTO, PLAIN);
 
-        facts = new HostRulesReconciler.State(List.of(EXPOSED), List.of(), false);
+        facts = SampleRules.state(List.of(EXPOSED), List.of(), false);
         made.changed().toCompletableFuture().join();
 
         assertThat(legacy.save()).contains("MASQUERADE");
@@ -143,11 +143,13 @@ class HostRulesReconcilerTest {
                 List.of(),
                 List.of(),
                 false,
-                Optional.of(new HostRulesReconciler.Ipv6State(List.of(), List.of(), true)));
+                Optional.of(new HostRulesReconciler.Ipv6State(List.of(), List.of(), true)),
+                List.of(),
+                List.of());
         made.reconcile();
         assertThat(kernel.rules).isPresent();
 
-        facts = new HostRulesReconciler.State(List.of(), List.of(), false);
+        facts = SampleRules.state(List.of(), List.of(), false);
         made.reconcile();
         assertThat(kernel.rules).isEmpty();
     }

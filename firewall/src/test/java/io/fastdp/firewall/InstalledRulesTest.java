@@ -16,10 +16,10 @@ class InstalledRulesTest {
     private static final String OTHERS = "*filter\n:FORWARD ACCEPT [0:0]\n-A FORWARD -i docker0 -j ACCEPT\n";
 
     private static String ours() {
-        RuleOptions options = new RuleOptions("weave", false, true, OptionalInt.empty(), 6783, Optional.empty());
+        RuleOptions options =
+                new RuleOptions("weave", false, true, OptionalInt.empty(), 6783, Optional.empty(), true, false);
         StringBuilder text = new StringBuilder(DROPS);
-        for (FilterRule rule : HostRulesPlanner.ipv4(
-                        options, new HostRulesReconciler.State(List.of(), List.of(), false))
+        for (FilterRule rule : HostRulesPlanner.ipv4(options, SampleRules.state(List.of(), List.of(), false))
                 .forward()) {
             text.append("-A FORWARD ")
                     .append(IptablesSyntax.line(IptablesSyntax.words(rule)))

@@ -5,6 +5,7 @@ import io.fastdp.firewall.backend.HostRules;
 import io.fastdp.firewall.iptables.IptablesSyntax;
 import io.fastdp.firewall.iptables.IptablesTables;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.IpVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,38 +20,42 @@ import java.util.stream.Collectors;
 /** Provides sample options and rule sets for the firewall's tests. */
 public final class SampleRules {
     public static final RuleOptions PLAIN =
-            new RuleOptions("weave", false, true, OptionalInt.of(6784), 6783, Optional.empty());
+            new RuleOptions("weave", false, true, OptionalInt.of(6784), 6783, Optional.empty(), true, false);
     public static final RuleOptions POLICY =
-            new RuleOptions("weave", true, false, OptionalInt.of(6784), 6783, Optional.empty());
+            new RuleOptions("weave", true, false, OptionalInt.of(6784), 6783, Optional.empty(), true, false);
     public static final ExposedAddress EXPOSED = new ExposedAddress(Cidr.parse("10.32.0.1/12"), true);
     public static final List<Cidr> OWNED = List.of(Cidr.parse("10.32.0.0/13"), Cidr.parse("10.40.0.7/32"));
 
     private SampleRules() {}
 
+    static HostRulesReconciler.State state(List<ExposedAddress> exposures, List<Cidr> owned, boolean joined) {
+        return new HostRulesReconciler.State(exposures, owned, joined, Optional.empty(), List.of(), List.of());
+    }
+
     public static HostRules of(RuleOptions options, List<ExposedAddress> exposures, List<Cidr> owned, boolean joined) {
-        return HostRulesPlanner.ipv4(options, new HostRulesReconciler.State(exposures, owned, joined));
+        return HostRulesPlanner.ipv4(options, state(exposures, owned, joined));
     }
 
     public static HostRules of(RuleOptions options, List<DnsAllowRules> dns) {
         return HostRulesPlanner.ipv4(
-                options, new HostRulesReconciler.State(List.of(), List.of(), false, Optional.empty(), dns));
+                options, new HostRulesReconciler.State(List.of(), List.of(), false, Optional.empty(), dns, List.of()));
     }
 
     public static Set<FilterRule> known(RuleOptions options) {
-        return HostRulesPlanner.known(options);
+        return HostRulesPlanner.known(options, IpVersion.IPV4);
     }
 
     public static HostRules plain(ExposedAddress... exposures) {
-        return HostRulesPlanner.ipv4(PLAIN, new HostRulesReconciler.State(List.of(exposures), List.of(), false));
+        return HostRulesPlanner.ipv4(PLAIN, state(List.of(exposures), List.of(), false));
     }
 
     /** Returns the rules of a host on which another bridge is joined. */
     public static HostRules joined() {
-        return HostRulesPlanner.ipv4(PLAIN, new HostRulesReconciler.State(List.of(EXPOSED), List.of(), true));
+        return HostRulesPlanner.ipv4(PLAIN, state(List.of(EXPOSED), List.of(), true));
     }
 
     public static HostRules policy() {
-        return HostRulesPlanner.ipv4(POLICY, new HostRulesReconciler.State(List.of(EXPOSED), OWNED, false));
+        return HostRulesPlanner.ipv4(POLICY, state(List.of(EXPOSED), OWNED, false));
     }
 
     /** The rules that Weave Net leaves. */

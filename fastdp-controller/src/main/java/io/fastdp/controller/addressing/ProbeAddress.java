@@ -75,10 +75,7 @@ public final class ProbeAddress {
 
     private void accept(AllocatorReply reply) {
         if (reply instanceof AllocatorReply.Addresses allocated) {
-            Inet4Address given = allocated.addresses().get(0).address();
-            if (!address.equals(Optional.of(given))) {
-                address = Optional.of(given);
-            }
+            address = Optional.of(allocated.addresses().getFirst().address());
         } else if (reply instanceof AllocatorReply.Failed failed
                 && !failed.text().equals(loggedFailure)) {
             loggedFailure = failed.text();

@@ -174,10 +174,8 @@ public final class ServiceRangeReconciler {
                 .ask(n -> new AllocatorEvent.Allocate(n, AttachmentService.EXPOSED, Optional.of(old.network()), false))
                 .thenAccept(reply -> {
                     if (reply instanceof AllocatorReply.Addresses given) {
-                        on.scheduler()
-                                .run(
-                                        TASK,
-                                        () -> replace(on, old, given.addresses().get(0)));
+                        Cidr next = given.addresses().getFirst();
+                        on.scheduler().run(TASK, () -> replace(on, old, next));
                     }
                 });
     }
@@ -194,16 +192,8 @@ public final class ServiceRangeReconciler {
         }
         LOG.warn("The bridge's address {} lay in a Service range; the pods' gateway is now {}", old, next);
         var _ = on.allocator().ask(n -> new AllocatorEvent.Free(n, AttachmentService.EXPOSED, old.address()));
-        on.scheduler().later(ATTACH_TIME, TASK, () -> {
-            on.attacher().bridgeAddresses().reroute(old.address(), next.address());
-            if (on.ipv6().isPresent()) {
-                on.attacher()
-                        .bridgeAddresses()
-                        .reroute(
-                                on.ipv6().get().derive(old.address()),
-                                on.ipv6().get().derive(next.address()));
-            }
-        });
+        on.scheduler()
+                .later(ATTACH_TIME, TASK, () -> on.attacher().bridgeAddresses().reroute(old, next, on.ipv6()));
         reconcile(on);
     }
 

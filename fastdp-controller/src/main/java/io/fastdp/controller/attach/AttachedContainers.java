@@ -187,13 +187,12 @@ public final class AttachedContainers {
         Map<MacAddress, ImmutableSet<InetAddress>> endpoints = new LinkedHashMap<>();
         for (Attachment each : all) {
             // A guest may have a MAC address of its own, so only it can answer ARP for its addresses.
+            Set<InetAddress> ofGuest = each.guest().map(GuestPort::addresses).orElse(Set.of());
             endpoints.putIfAbsent(
                     each.mac(),
-                    each.guest().isPresent()
-                            ? Sets.difference(
-                                            each.addresses(), each.guest().get().addresses())
-                                    .immutableCopy()
-                            : each.addresses());
+                    ofGuest.isEmpty()
+                            ? each.addresses()
+                            : Sets.difference(each.addresses(), ofGuest).immutableCopy());
             each.guest()
                     .filter(guest -> guest.isActive() && ownership.mayUse(each.hostIndex(), guest.mac()))
                     .ifPresent(guest -> endpoints.putIfAbsent(guest.mac(), ImmutableSet.of()));

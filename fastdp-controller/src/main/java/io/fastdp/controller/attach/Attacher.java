@@ -258,12 +258,9 @@ public final class Attacher {
      * @throws BridgeException with the line for the operator
      */
     public boolean detach(InterfaceRequest request) throws BridgeException {
-        return in(
-                "detach",
-                request.namespace(),
-                namespace -> inside(
-                                namespace, request.interfaceName(), (inside, inner) -> detach(request, inside, inner))
-                        .orElse(false));
+        NamespaceWork.InsideVisit<Boolean> work = (inside, inner) -> detach(request, inside, inner);
+        return in("detach", request.namespace(), namespace -> inside(namespace, request.interfaceName(), work))
+                .orElse(false);
     }
 
     private boolean detach(InterfaceRequest request, RouteNetlink inside, Link inner) throws IOException {
@@ -299,12 +296,10 @@ public final class Attacher {
      */
     Optional<String> removeInterface(NamespaceRef reference, String interfaceName, String identifier)
             throws BridgeException {
-        return in(
-                "detach",
-                reference,
-                namespace -> inside(
-                                namespace, interfaceName, (inside, inner) -> removeInterface(inside, inner, identifier))
-                        .flatMap(name -> name));
+        NamespaceWork.InsideVisit<Optional<String>> work =
+                (inside, inner) -> removeInterface(inside, inner, identifier);
+        return in("detach", reference, namespace -> inside(namespace, interfaceName, work))
+                .flatMap(name -> name);
     }
 
     private Optional<String> removeInterface(RouteNetlink inside, Link inner, String identifier) throws IOException {
@@ -398,8 +393,7 @@ public final class Attacher {
                         .map(master.index()::equals)
                         // A port without a bridge belongs to an interrupted attachment.
                         .orElseGet(() -> DeviceNames.isPort(link)))
-                .filter(link ->
-                        link.details().peer().filter(inner.index()::equals).isPresent());
+                .filter(link -> link.details().peer().equals(Optional.of(inner.index())));
     }
 
     private Link bridge() throws IOException {

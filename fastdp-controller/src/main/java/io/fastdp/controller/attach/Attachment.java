@@ -8,13 +8,13 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -128,9 +128,7 @@ public record Attachment(
 
     /** Whether the interface was attached under this identifier. */
     static boolean isOf(Link hostEnd, String identifier) {
-        return PortAlias.read(hostEnd, Word.IDENTIFIER)
-                .filter(identifier::equals)
-                .isPresent();
+        return PortAlias.read(hostEnd, Word.IDENTIFIER).equals(Optional.of(identifier));
     }
 
     /**
@@ -200,8 +198,7 @@ public record Attachment(
      * that is attached again keeps the one that other hosts have cached.
      */
     public static MacAddress macOf(Inet4Address address) {
-        return MacAddress.of(MAC_PREFIX
-                | Integer.toUnsignedLong(ByteBuffer.wrap(address.getAddress()).getInt()));
+        return MacAddress.of(MAC_PREFIX | Ipv4.toLong(address));
     }
 
     /** A random, locally administered MAC address that cannot be mistaken for a derived one. */

@@ -167,6 +167,21 @@ public final class AttachmentSearch {
         }
     }
 
+    /** Visits the namespaces of all containers on a bridge, and returns the names of the ports whose other ends cannot be found. */
+    static List<String> visitAll(RouteNetlink route, Link bridge, NamespaceVisitor visitor) throws IOException {
+        AttachmentSearch search = new AttachmentSearch(route);
+        return search.visitNamespaces(search.ports(bridge), visitor).stream()
+                .flatMap(List::stream)
+                .map(Link::name)
+                .toList();
+    }
+
+    /** The same for a bridge that may be missing, which then has no containers. */
+    static List<String> visitAll(RouteNetlink route, String bridge, NamespaceVisitor visitor) throws IOException {
+        Optional<Link> master = route.links().get(bridge);
+        return master.isPresent() ? visitAll(route, master.get(), visitor) : List.of();
+    }
+
     /** Like {@link #visit}, but grouped by namespace. */
     public Collection<List<Link>> visitNamespaces(List<Link> ports, NamespaceVisitor visitor) throws IOException {
         Map<Integer, List<Link>> wanted = ports.stream()

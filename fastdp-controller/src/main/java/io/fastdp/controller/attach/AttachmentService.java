@@ -147,14 +147,10 @@ public final class AttachmentService {
     /** Attaches a container. */
     public Transaction<Attached> attach(AttachRequest request) {
         Transaction<Attached> transaction = new Transaction<>();
+        InterfaceRequest link = request.link();
         return transaction.commitAfter(afterRollback(request.identifier(), transaction)
                 .thenCompose(undone -> inSequence(
-                        request.addresses(),
-                        each -> resolve(
-                                transaction,
-                                request.link().pod(),
-                                request.link().interfaceName(),
-                                each)))
+                        request.addresses(), each -> resolve(transaction, link.pod(), link.interfaceName(), each)))
                 .thenCompose(wanted -> attach(transaction, request, wanted)));
     }
 
@@ -165,13 +161,12 @@ public final class AttachmentService {
                 .flatMap(first -> first instanceof RequestedAddress.Given given ? given.launcher() : Optional.empty());
         InterfaceRequest link =
                 launcher.map(it -> request.link().forGuest(it.role())).orElse(request.link());
-        return assign(transaction, request.identifier(), wanted)
+        Optional<Ipv6Range> derived = request.derivesIpv6() ? ipv6 : Optional.empty();
+        return inSequence(wanted, each -> assign(transaction, each, request.identifier()))
                 .thenCompose(addresses -> gateway(transaction, request.routed(), addresses)
                         // The host needs an address of its own even to route for a shared gateway.
                         .thenApply(own -> own.map(launcher.flatMap(RequestedAddress.Launcher::gateway)::orElse))
-                        .thenCompose(gateway -> attachInterface(
-                                        transaction,
-                                        link.with(addresses, gateway, ipv6.filter(any -> request.derivesIpv6())))
+                        .thenCompose(gateway -> attachInterface(transaction, link.with(addresses, gateway, derived))
                                 .thenApply(made -> new Attached(addresses, gateway, made))));
     }
 
@@ -244,30 +239,22 @@ public final class AttachmentService {
         return done.thenApply(List::copyOf);
     }
 
-    private CompletionStage<List<Cidr>> assign(
-            Transaction<?> transaction, String identifier, List<RequestedAddress> wanted) {
-        return inSequence(wanted, each -> assign(transaction, each, identifier));
+    private CompletionStage<Cidr> assign(Transaction<?> transaction, RequestedAddress wanted, String identifier) {
+        return switch (wanted) {
+            case RequestedAddress.Given given -> CompletableFuture.completedFuture(given.address());
+            case RequestedAddress.Fixed fixed
+            when allocator.isEmpty() && fixed.evenLater() -> CompletableFuture.completedFuture(fixed.address());
+            case RequestedAddress.Fixed fixed -> claim(transaction, identifier, fixed);
+            case RequestedAddress.Free free -> allocate(transaction, identifier, free.subnet());
+        };
     }
 
-    private CompletionStage<Cidr> assign(Transaction<?> transaction, RequestedAddress wanted, String identifier) {
-        if (wanted instanceof RequestedAddress.Given given) {
-            return CompletableFuture.completedFuture(given.address());
-        }
-        if (wanted instanceof RequestedAddress.Fixed fixed) {
-            return allocator.isEmpty() && fixed.evenLater()
-                    ? CompletableFuture.completedFuture(fixed.address())
-                    : claim(transaction, identifier, fixed);
-        }
-        Optional<Cidr> subnet = ((RequestedAddress.Free) wanted).subnet();
+    private CompletionStage<Cidr> allocate(Transaction<?> transaction, String identifier, Optional<Cidr> subnet) {
         waitForAllocator(transaction, subnet);
         return ask(transaction, n -> new AllocatorEvent.Allocate(n, identifier, subnet, false))
-                .thenCompose(reply -> {
-                    if (!(reply instanceof AllocatorReply.Addresses given)) {
-                        return refused(transaction, identifier, "", reply);
-                    }
-                    Cidr address = given.addresses().get(0);
-                    return assigned(transaction, identifier, address, given.fresh());
-                });
+                .thenCompose(reply -> reply instanceof AllocatorReply.Addresses given
+                        ? assigned(transaction, identifier, given.addresses().getFirst(), given.fresh())
+                        : refused(transaction, identifier, "", reply));
     }
 
     private CompletionStage<Cidr> claim(Transaction<?> transaction, String identifier, RequestedAddress.Fixed fixed) {

@@ -3,11 +3,13 @@ package io.fastdp.controller.attach;
 import static io.fastdp.controller.attach.NamespaceWork.withErrorContext;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -104,42 +106,43 @@ public final class BridgeAddresses {
         route.addresses().delete(new InterfaceAddress(bridge().index(), address));
     }
 
-    /** Moves containers' routes from one gateway to another. */
-    public void reroute(InetAddress from, InetAddress to) throws BridgeException {
-        withErrorContext(
-                "move routes via " + InetAddresses.toAddrString(from) + " to " + InetAddresses.toAddrString(to), () -> {
-                    reroute(bridge(), from, to);
-                    return true;
-                });
+    /** Moves containers' routes from one gateway to another, and then those via the derived IPv6 addresses. */
+    public void reroute(Cidr from, Cidr to, Optional<Ipv6Range> ipv6) throws BridgeException {
+        reroute(from.address(), to.address());
+        if (ipv6.isPresent()) {
+            reroute(ipv6.get().derive(from.address()), ipv6.get().derive(to.address()));
+        }
     }
 
-    private void reroute(Link bridge, InetAddress from, InetAddress to) throws IOException {
-        AttachmentSearch containers = new AttachmentSearch(route);
-        containers.visitNamespaces(
-                containers.ports(bridge),
-                (namespace, ports) -> namespace.call(() -> {
-                    try (RouteNetlink inside = RouteNetlink.open(NetlinkKernel.host())) {
-                        for (Route each : routes(inside, from)) {
-                            if (each.gateway().equals(Optional.of(from))) {
-                                inside.routes()
-                                        .replace(Route.via(each.destination(), to)
-                                                .withProtocol(each.protocol()));
-                            }
-                        }
-                        MultiHoming.afterAdding(
-                                inside,
-                                inner -> ports.stream()
-                                        .anyMatch(port -> port.details().peer().equals(Optional.of(inner.index()))));
+    void reroute(InetAddress from, InetAddress to) throws BridgeException {
+        withErrorContext(
+                "move routes via " + InetAddresses.toAddrString(from) + " to " + InetAddresses.toAddrString(to),
+                () -> AttachmentSearch.visitAll(
+                        route, bridge(), (namespace, ports) -> reroute(namespace, ports, from, to)));
+    }
+
+    private static void reroute(NetworkNamespace namespace, List<Link> ports, InetAddress from, InetAddress to)
+            throws IOException {
+        namespace.call(() -> {
+            try (RouteNetlink inside = RouteNetlink.open(NetlinkKernel.host())) {
+                for (Route each : routes(inside, from)) {
+                    if (each.gateway().equals(Optional.of(from))) {
+                        inside.routes()
+                                .replace(Route.via(each.destination(), to).withProtocol(each.protocol()));
                     }
-                    return true;
-                }));
+                }
+                MultiHoming.afterAdding(inside, ports);
+            }
+            return true;
+        });
     }
 
     private Link bridge() throws IOException {
         return AttachmentSearch.bridge(route, name);
     }
 
-    private static List<Route> routes(RouteNetlink of, InetAddress like) throws NetlinkException {
+    /** The main table's routes of the same IP version as an address. */
+    static List<Route> routes(RouteNetlink of, InetAddress like) throws NetlinkException {
         return like instanceof Inet6Address
                 ? of.routes().listIpv6()
                 : of.routes().list();

@@ -45,14 +45,8 @@ public record ContainerDevice(
      * changes nothing.
      */
     public static List<ContainerDevice> search(RouteNetlink route, String bridge) throws IOException {
-        Optional<Link> master = route.links().get(bridge);
-        if (master.isEmpty()) {
-            return List.of();
-        }
         List<ContainerDevice> found = new ArrayList<>();
-        AttachmentSearch search = new AttachmentSearch(route);
-        var unusedHidden = search.visitNamespaces(
-                search.ports(master.get()), (namespace, ports) -> found.addAll(inside(namespace, ports)));
+        AttachmentSearch.visitAll(route, bridge, (namespace, ports) -> found.addAll(inside(namespace, ports)));
         found.sort(Comparator.comparing(ContainerDevice::device));
         return Collections.unmodifiableList(found);
     }

@@ -138,10 +138,8 @@ public final class ContainerEndConfigurer {
     }
 
     private boolean hasRoute(IpPrefix destination) throws NetlinkException {
-        return (destination.isIpv6()
-                        ? inside.routes().listIpv6()
-                        : inside.routes().list())
-                .stream().anyMatch(route -> route.destination().equals(destination.subnet()));
+        return BridgeAddresses.routes(inside, destination.address()).stream()
+                .anyMatch(route -> route.destination().equals(destination.subnet()));
     }
 
     /** Enables IPv6 on a link. Fails with a clear message where the kernel would fail without one. */

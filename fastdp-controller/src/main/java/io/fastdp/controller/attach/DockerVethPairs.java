@@ -56,7 +56,7 @@ record DockerVethPairs(
         return route.links().list().stream()
                 .filter(link -> DeviceNames.isContainerPort(link)
                         && link.details().peerNamespaceId().isPresent())
-                .flatMap(link -> Attachment.seen(link, MacAddress.ZERO, Set.of()).identifier().stream())
+                .flatMap(link -> PortAlias.read(link, PortAlias.Word.IDENTIFIER).stream())
                 .collect(Collectors.toSet());
     }
 }

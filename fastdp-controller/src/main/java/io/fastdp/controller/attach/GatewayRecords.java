@@ -56,15 +56,9 @@ public final class GatewayRecords {
     public void replace(Cidr old, Optional<Cidr> next) throws NetlinkException {
         for (Link port : new AttachmentSearch(route).ports(bridge)) {
             if (PortAlias.read(port, PortAlias.Word.GATEWAY).equals(Optional.of(old.toString()))) {
-                NetlinkCalls.attempt(
-                        () -> route.links()
-                                .setAlias(
-                                        port.index(),
-                                        PortAlias.with(
-                                                port,
-                                                PortAlias.Word.GATEWAY,
-                                                next.map(Cidr::toString).orElse(""))),
-                        Errno.ENODEV);
+                String alias = PortAlias.with(
+                        port, PortAlias.Word.GATEWAY, next.map(Cidr::toString).orElse(""));
+                NetlinkCalls.attempt(() -> route.links().setAlias(port.index(), alias), Errno.ENODEV);
             }
         }
     }

@@ -107,8 +107,8 @@ public record InterfaceRequest(
 
     /** The IPv4 and IPv6 addresses that the interface gets. */
     Set<InetAddress> ipAddresses() {
-        return Stream.concat(
-                        addresses.stream().filter(any -> options.ipv4()).map(Cidr::prefix), options.ipv6().stream())
+        Stream<IpPrefix> ipv4 = options.ipv4() ? addresses.stream().map(Cidr::prefix) : Stream.empty();
+        return Stream.concat(ipv4, options.ipv6().stream())
                 .map(IpPrefix::address)
                 .collect(Collectors.toSet());
     }

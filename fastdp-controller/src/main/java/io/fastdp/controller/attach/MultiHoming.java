@@ -62,6 +62,13 @@ final class MultiHoming {
         }
     }
 
+    /** The same for a container whose interfaces on the bridge are the other ends of these ports. */
+    static void afterAdding(RouteNetlink inside, List<Link> ports) throws NetlinkException {
+        afterAdding(
+                inside,
+                inner -> ports.stream().anyMatch(port -> port.details().peer().equals(Optional.of(inner.index()))));
+    }
+
     /** Reconciles after an interface or address was removed. */
     static void afterRemoving(RouteNetlink inside, Attached attached) throws NetlinkException {
         if (!veths(inside).isEmpty()) {

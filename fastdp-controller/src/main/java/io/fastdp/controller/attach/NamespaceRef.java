@@ -64,7 +64,7 @@ public sealed interface NamespaceRef {
      * @throws IllegalArgumentException if it is none of these
      */
     static NamespaceRef parse(String text) {
-        if (!text.isEmpty() && text.length() <= 10 && text.chars().allMatch(c -> c >= '0' && c <= '9')) {
+        if (text.matches("[0-9]{1,10}")) {
             return new OfProcess(Long.parseLong(text));
         }
         if (text.startsWith("/") && text.indexOf('\0') < 0) {

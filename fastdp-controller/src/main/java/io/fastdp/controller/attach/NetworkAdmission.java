@@ -39,7 +39,7 @@ public record NetworkAdmission(IsolatedSubnets subnets, Rules rules) {
     /** Returns when the port has its rules. It must precede the first frame, and each further address. */
     void admit(Link port, Collection<Cidr> added) throws IOException {
         Optional<Cidr> network =
-                IsolatedSubnets.memberBehind(port).map(Cidr::network).filter(any -> subnets.isOn());
+                subnets.isOn() ? IsolatedSubnets.memberBehind(port).map(Cidr::network) : Optional.empty();
         for (Cidr each : added) {
             if (!subnets.networkOf(each).equals(network)) {
                 throw new BridgeException(

@@ -2,6 +2,7 @@ package io.fastdp.controller.attach;
 
 import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldType;
@@ -18,13 +19,11 @@ import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Keeps a secondary network from reaching a container's other addresses, which the primary network's policies protect.
@@ -75,13 +74,8 @@ public final class OtherAddressFilter {
      * @throws IOException if a container could not be changed; the others are
      */
     public static void ensureAll(RouteNetlink host, String bridge) throws IOException {
-        Optional<Link> master = host.links().get(bridge);
-        if (master.isEmpty()) {
-            return;
-        }
-        AttachmentSearch search = new AttachmentSearch(host);
         List<String> failures = new ArrayList<>();
-        var unusedHidden = search.visitNamespaces(search.ports(master.get()), (namespace, ports) -> {
+        AttachmentSearch.visitAll(host, bridge, (namespace, ports) -> {
             try {
                 ensure(
                         namespace.kernel(),
@@ -103,7 +97,8 @@ public final class OtherAddressFilter {
                 .map(link -> NftElement.of(FieldValue.link(link)))
                 .toList();
         try (NftNetlink nft = NftNetlink.open(container)) {
-            if (isIntact(nft, elements)) {
+            if (NetlinkCalls.ifPresent(() -> isIntact(nft, elements), Errno.ENOENT)
+                    .orElse(false)) {
                 return;
             }
             TableChanges make = new TableChanges(TABLE);
@@ -119,14 +114,7 @@ public final class OtherAddressFilter {
     }
 
     private static boolean isIntact(NftNetlink nft, List<NftElement> elements) throws NetlinkException {
-        try {
-            return nft.rules(TABLE).getOrDefault(CHAIN.name(), List.of()).size() == RULES.size()
-                    && nft.elements(TABLE, INTERFACES).containsAll(elements);
-        } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT)) {
-                return false;
-            }
-            throw e;
-        }
+        return nft.rules(TABLE).getOrDefault(CHAIN.name(), List.of()).size() == RULES.size()
+                && nft.elements(TABLE, INTERFACES).containsAll(elements);
     }
 }

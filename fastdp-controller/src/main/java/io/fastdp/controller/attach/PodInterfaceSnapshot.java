@@ -1,5 +1,6 @@
 package io.fastdp.controller.attach;
 
+import io.fastdp.controller.host.ProtocolCounters;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.IpPrefix;
@@ -7,11 +8,9 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.Route;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -39,8 +38,6 @@ public record PodInterfaceSnapshot(
         long segments,
         long broken) {
 
-    private static final Path COUNTERS = Path.of("/proc/thread-self/net/snmp");
-
     /**
      * Finds the containers' ends on a bridge. Blocks on the kernel; changes nothing.
      *
@@ -49,20 +46,13 @@ public record PodInterfaceSnapshot(
      */
     public static List<String> search(RouteNetlink route, String bridge, List<PodInterfaceSnapshot> found)
             throws IOException {
-        Optional<Link> master = route.links().get(bridge);
-        if (master.isEmpty()) {
-            return List.of();
-        }
-        AttachmentSearch search = new AttachmentSearch(route);
-        Collection<List<Link>> hidden = search.visitNamespaces(
-                search.ports(master.get()), (namespace, ports) -> found.addAll(inside(namespace, ports)));
-        return hidden.stream().flatMap(List::stream).map(Link::name).toList();
+        return AttachmentSearch.visitAll(route, bridge, (namespace, ports) -> found.addAll(inside(namespace, ports)));
     }
 
     private static List<PodInterfaceSnapshot> inside(NetworkNamespace namespace, List<Link> ports) throws IOException {
         return namespace.call(() -> {
             List<PodInterfaceSnapshot> ends = new ArrayList<>();
-            List<String> counters = Files.readAllLines(COUNTERS);
+            Map<String, Long> counters = ProtocolCounters.read();
             try (RouteNetlink inside = RouteNetlink.open(NetlinkKernel.host())) {
                 List<Route> routes = Stream.concat(
                                 inside.routes().list().stream(),
@@ -73,12 +63,8 @@ public record PodInterfaceSnapshot(
                 for (Link port : ports) {
                     Optional<Link> inner = ContainerEndConfigurer.peerOf(port, inside);
                     if (inner.isPresent()) {
-                        ends.add(of(
-                                port,
-                                inner.get(),
-                                ContainerEndConfigurer.addresses(inside, inner.get()),
-                                routes,
-                                counters));
+                        Set<IpPrefix> addresses = ContainerEndConfigurer.addresses(inside, inner.get());
+                        ends.add(of(port, inner.get(), addresses, routes, counters));
                     }
                 }
             }
@@ -87,7 +73,7 @@ public record PodInterfaceSnapshot(
     }
 
     private static PodInterfaceSnapshot of(
-            Link port, Link inner, Set<IpPrefix> addresses, List<Route> routes, List<String> counters) {
+            Link port, Link inner, Set<IpPrefix> addresses, List<Route> routes, Map<String, Long> counters) {
         Attachment noted = Attachment.seen(port, inner.mac(), addresses);
         return new PodInterfaceSnapshot(
                 port.name(),
@@ -99,21 +85,10 @@ public record PodInterfaceSnapshot(
                 inner.mtu(),
                 addresses,
                 routes.stream()
-                        .filter(route ->
-                                route.link().filter(inner.index()::equals).isPresent())
+                        .filter(route -> route.link().equals(Optional.of(inner.index())))
                         .map(Route::destination)
                         .toList(),
-                counter(counters, "InSegs"),
-                counter(counters, "InCsumErrors"));
-    }
-
-    /** A counter of TCP: the first line contains the names, the second one the values. */
-    private static long counter(List<String> lines, String name) {
-        List<String[]> tcp = lines.stream()
-                .filter(line -> line.startsWith("Tcp:"))
-                .map(line -> line.split(" ", -1))
-                .toList();
-        int column = tcp.size() == 2 ? List.of(tcp.get(0)).indexOf(name) : -1;
-        return column < 0 || column >= tcp.get(1).length ? 0 : Long.parseLong(tcp.get(1)[column]);
+                counters.getOrDefault("TcpInSegs", 0L),
+                counters.getOrDefault("TcpInCsumErrors", 0L));
     }
 }

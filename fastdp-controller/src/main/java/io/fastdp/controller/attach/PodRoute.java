@@ -1,10 +1,8 @@
 package io.fastdp.controller.attach;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.RouteOptions;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -14,9 +12,8 @@ import java.util.Optional;
  * @param gateway if absent, the interface's gateway is used; without one the route is on-link
  */
 public record PodRoute(IpPrefix destination, Optional<InetAddress> gateway, RouteOptions options) {
-    public static final PodRoute DEFAULT = new PodRoute(Cidr.parse("0.0.0.0/0").prefix(), Optional.empty());
-    public static final PodRoute DEFAULT_IPV6 =
-            new PodRoute(new IpPrefix(InetAddresses.forString("::"), 0), Optional.empty());
+    public static final PodRoute DEFAULT = new PodRoute(IpPrefix.parse("0.0.0.0/0"), Optional.empty());
+    public static final PodRoute DEFAULT_IPV6 = new PodRoute(IpPrefix.parse("::/0"), Optional.empty());
 
     /** The route for all IPv4 multicast groups. */
     public static final PodRoute MULTICAST = new PodRoute(IpPrefix.parse("224.0.0.0/4"), Optional.empty());
@@ -47,7 +44,7 @@ public record PodRoute(IpPrefix destination, Optional<InetAddress> gateway, Rout
     }
 
     public boolean isIpv6() {
-        return destination.address() instanceof Inet6Address;
+        return destination.isIpv6();
     }
 
     @Override

@@ -69,9 +69,9 @@ final class PortAlias {
                         options.hairpin() ? "" : "no-hairpin",
                         request.pod().map(PodRef::note).orElse(""),
                         first(options.ipv6().stream()),
-                        first(request.addresses().stream()
-                                .map(Cidr::prefix)
-                                .filter(any -> options.mac().isPresent())),
+                        options.mac().isPresent()
+                                ? first(request.addresses().stream().map(Cidr::prefix))
+                                : "",
                         request.pod()
                                 .filter(pod ->
                                         !pod.uid().isEmpty() && !pod.name().isEmpty())
@@ -90,16 +90,10 @@ final class PortAlias {
 
     /** The alias of an endpoint of Docker. */
     static String of(String identifier, List<IpPrefix> addresses, MacAddress mac) {
-        return fitting(List.of(
-                        identifier,
-                        "",
-                        "",
-                        "",
-                        first(addresses.stream().filter(IpPrefix::isIpv6)),
-                        first(addresses.stream()
-                                .filter(each -> !each.isIpv6()
-                                        && Attachment.addressOf(mac).isEmpty()))))
-                .orElseThrow();
+        String ipv6 = first(addresses.stream().filter(IpPrefix::isIpv6));
+        String ipv4 =
+                Attachment.addressOf(mac).isEmpty() ? first(addresses.stream().filter(each -> !each.isIpv6())) : "";
+        return fitting(List.of(identifier, "", "", "", ipv6, ipv4)).orElseThrow();
     }
 
     private static String first(Stream<IpPrefix> addresses) {

@@ -73,9 +73,10 @@ public sealed interface RequestedAddress {
 
     /** The address or the subnet; empty for any address of the default subnet. */
     static Optional<Cidr> named(RequestedAddress wanted) {
-        if (wanted instanceof Free free) {
-            return free.subnet();
-        }
-        return Optional.of(wanted instanceof Fixed fixed ? fixed.address() : ((Given) wanted).address());
+        return switch (wanted) {
+            case Given given -> Optional.of(given.address());
+            case Fixed fixed -> Optional.of(fixed.address());
+            case Free free -> free.subnet();
+        };
     }
 }

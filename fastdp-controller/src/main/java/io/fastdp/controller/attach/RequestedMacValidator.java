@@ -47,7 +47,7 @@ public final class RequestedMacValidator {
                 .findFirst()
                 .map(each ->
                         each.pod().map(PodRef::toString).or(each::identifier).orElse(each.hostLink()))
-                .or(() -> Optional.of(bridge.name()).filter(any -> bridge.mac().equals(mac)));
+                .or(() -> bridge.mac().equals(mac) ? Optional.of(bridge.name()) : Optional.empty());
         if (user.isPresent()) {
             throw new BridgeException("MAC address " + mac + " is in use by " + user.get() + ": request another one");
         }

@@ -10,7 +10,6 @@ import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -47,10 +46,10 @@ public final class ServiceRoutes {
      */
     public List<String> inContainers(List<IpPrefix> ranges) throws IOException {
         Set<IpPrefix> gateways = ContainerEndConfigurer.addresses(host, bridge);
-        AttachmentSearch search = new AttachmentSearch(host);
         List<String> failures = new ArrayList<>();
-        Collection<List<Link>> hidden = search.visitNamespaces(
-                search.ports(bridge),
+        List<String> hidden = AttachmentSearch.visitAll(
+                host,
+                bridge,
                 (namespace, ports) -> namespace.call(() -> {
                     try (RouteNetlink inside = RouteNetlink.open(NetlinkKernel.host())) {
                         inNamespace(inside, ports, ranges, gateways);
@@ -62,7 +61,7 @@ public final class ServiceRoutes {
         if (!failures.isEmpty()) {
             throw new IOException("unable to route the Service ranges in the containers on " + failures);
         }
-        return hidden.stream().flatMap(List::stream).map(Link::name).toList();
+        return hidden;
     }
 
     private static void inNamespace(
@@ -74,9 +73,7 @@ public final class ServiceRoutes {
                 inContainer(inside, inner.get(), ranges, gateways);
             }
         }
-        MultiHoming.afterAdding(
-                inside,
-                inner -> ports.stream().anyMatch(port -> port.details().peer().equals(Optional.of(inner.index()))));
+        MultiHoming.afterAdding(inside, ports);
     }
 
     /** Routes those ranges through a bridge address that would otherwise be on the link of a container's interface. */

@@ -221,16 +221,13 @@ public final class DeviceReconciler {
      * it was.
      */
     private boolean endHairpin(Map<String, Link> found) throws NetlinkException {
-        Optional<Link> port = Optional.ofNullable(found.get(DeviceNames.ROUTER_PORT))
-                .filter(link -> link.details()
-                        .port()
-                        .filter(each -> each.has(BridgePortOption.HAIRPIN))
-                        .isPresent());
-        if (port.isPresent()) {
-            route.links().setPortOptions(port.get().index(), Map.of(BridgePortOption.HAIRPIN, false));
-            backoff.repaired(List.of("hairpin mode of " + port.get().name()));
+        Link port = found.get(DeviceNames.ROUTER_PORT);
+        if (port == null || port.details().port().stream().noneMatch(each -> each.has(BridgePortOption.HAIRPIN))) {
+            return false;
         }
-        return port.isPresent();
+        route.links().setPortOptions(port.index(), Map.of(BridgePortOption.HAIRPIN, false));
+        backoff.repaired(List.of("hairpin mode of " + port.name()));
+        return true;
     }
 
     /** Repairs the agent's devices. Returns whether they are the same ones as before; if not, the agent restarts. */
@@ -329,10 +326,9 @@ public final class DeviceReconciler {
      * containers' frames.
      */
     private boolean carries(Link was, Link is) {
-        boolean beside = initial.openvswitch()
-                .filter(datapath -> datapath.name().equals(was.name())
-                        && initial.routerPort().isPresent())
-                .isPresent();
+        boolean beside = initial.routerPort().isPresent()
+                && initial.openvswitch().stream()
+                        .anyMatch(datapath -> datapath.name().equals(was.name()));
         return is.index().equals(was.index())
                 && (is.isUp() || beside)
                 && (!was.name().equals(DeviceNames.ROUTER_PORT) || is.master().equals(was.master()));

@@ -18,6 +18,7 @@ import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.secondary.ReturnRoutes;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.Link;
@@ -71,7 +72,7 @@ public final class NetworkTeardown {
                 removed.add(bridge);
             }
             removed.addAll(OpenvswitchSetup.remove(kernel, List.of(datapath, bridge)));
-            removeEncryption(kernel, removed);
+            removed.addAll(removeEncryption(kernel));
             removed.addAll(ReturnRoutes.remove(route));
             return removed;
         } catch (IOException e) {
@@ -88,9 +89,8 @@ public final class NetworkTeardown {
      * @throws BridgeException with the line for the operator
      */
     public static List<String> handBack(NetlinkKernel kernel, String bridge, String datapath) throws BridgeException {
-        NetAdminCapability.require("change the network's devices");
+        requireRights();
         List<String> removed = new ArrayList<>();
-        List<String> encryption = new ArrayList<>();
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             if (DataPathSelector.removeProbe(kernel, route)) {
                 removed.add(DeviceNames.PROBE);
@@ -106,7 +106,8 @@ public final class NetworkTeardown {
                 removed.add("neighbour entries");
             }
             CaptureOffloads.completeInKernel();
-            boolean encrypted = isEncrypting(kernel);
+            boolean encrypted = NetlinkCalls.ifPresent(() -> isEncrypting(kernel), Errno.EPROTONOSUPPORT)
+                    .orElse(false);
             try (OdpClient odp = OdpClient.open(kernel)) {
                 for (String name : List.of(datapath, bridge)) {
                     Optional<Datapath> found = odp.datapaths().get(name);
@@ -121,24 +122,18 @@ public final class NetworkTeardown {
             } catch (OdpUnavailableException e) {
                 // Without the module no datapath exists.
             }
-            removeEncryption(kernel, encryption);
+            if (!removeEncryption(kernel).isEmpty()) {
+                removed.add("IPsec keys and policies");
+            }
+            return removed;
         } catch (IOException e) {
             throw new BridgeException("unable to hand the devices back: " + e.getMessage(), e);
         }
-        if (!encryption.isEmpty()) {
-            removed.add("IPsec keys and policies");
-        }
-        return removed;
     }
 
     private static boolean isEncrypting(NetlinkKernel kernel) throws NetlinkException {
         try (XfrmNetlink ipsec = XfrmNetlink.open(kernel)) {
             return ipsec.allPolicies().stream().anyMatch(policy -> policy.reqId() == ConnectionEncryption.REQ_ID);
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EPROTONOSUPPORT)) {
-                return false;
-            }
-            throw e;
         }
     }
 
@@ -178,7 +173,8 @@ public final class NetworkTeardown {
     }
 
     /** Called last: as long as devices exist, frames could be sent unencrypted. */
-    private static void removeEncryption(NetlinkKernel kernel, List<String> removed) throws NetlinkException {
+    private static List<String> removeEncryption(NetlinkKernel kernel) throws NetlinkException {
+        List<String> removed = new ArrayList<>();
         try (XfrmNetlink ipsec = XfrmNetlink.open(kernel)) {
             for (InstalledAssociation found : ipsec.allAssociations()) {
                 Association association = found.association();
@@ -197,5 +193,6 @@ public final class NetworkTeardown {
                 throw e;
             }
         }
+        return removed;
     }
 }

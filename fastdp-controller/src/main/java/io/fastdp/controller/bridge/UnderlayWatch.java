@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ public final class UnderlayWatch implements Closeable {
     /** Whether a link has carrier. A link that was created since the start is absent until it first has. */
     private final Map<LinkIndex, Boolean> carrier = new HashMap<>();
 
-    private final Set<InetAddress> failed = new LinkedHashSet<>();
+    private final SequencedSet<InetAddress> failed = new LinkedHashSet<>();
     private boolean stale;
 
     private UnderlayWatch(NetlinkKernel kernel, RoutingEvents events, BridgePlan plan, Consumer<String> listener) {
@@ -138,24 +139,24 @@ public final class UnderlayWatch implements Closeable {
     }
 
     private Optional<String> onEvent(RoutingEvents.Event event) {
-        if (event instanceof RoutingEvents.RouteChanged changed) {
-            return onRoute(changed.route());
-        }
-        if (!(event instanceof RoutingEvents.Other other)) {
-            return Optional.of("a routing rule changed");
-        }
-        if (other.event() instanceof RouteEvent.LinkChanged changed) {
-            return onLink(changed.link());
-        }
-        if (other.event() instanceof RouteEvent.NeighbourChanged changed && changed.present()) {
-            return onNeighbour(changed.neighbour());
-        }
-        if (other.event() instanceof RouteEvent.LinkRemoved removed) {
+        return switch (event) {
+            case RoutingEvents.RouteChanged changed -> onRoute(changed.route());
+            case RoutingEvents.Other other -> onEvent(other.event());
+            default -> Optional.of("a routing rule changed");
+        };
+    }
+
+    private Optional<String> onEvent(RouteEvent event) {
+        if (event instanceof RouteEvent.LinkRemoved removed) {
             own.remove(removed.link().index());
             carrier.remove(removed.link().index());
         }
-        stale |= other.event() instanceof RouteEvent.EventsLost;
-        return Optional.empty();
+        stale |= event instanceof RouteEvent.EventsLost;
+        return switch (event) {
+            case RouteEvent.LinkChanged changed -> onLink(changed.link());
+            case RouteEvent.NeighbourChanged changed when changed.present() -> onNeighbour(changed.neighbour());
+            default -> Optional.empty();
+        };
     }
 
     private Optional<String> onLink(Link link) {
@@ -192,7 +193,7 @@ public final class UnderlayWatch implements Closeable {
         }
         if (neighbour.hasFailed()) {
             if (failed.add(neighbour.address()) && failed.size() > MAX_FAILED) {
-                failed.remove(failed.iterator().next());
+                failed.removeFirst();
             }
             return Optional.empty();
         }

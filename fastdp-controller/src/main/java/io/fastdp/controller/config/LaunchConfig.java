@@ -65,63 +65,27 @@ public record LaunchConfig(
     public LaunchConfig withPeerName(String name) {
         Identity named = new Identity(
                 Optional.of(name), identity.nickName(), identity.dbPrefix(), identity.hostRoot(), identity.procPath());
-        return new LaunchConfig(
-                named,
-                mesh,
-                datapath,
-                listeners,
-                ipam,
-                names,
-                docker,
-                features,
-                networkFlags,
-                logLevel,
-                given,
-                withoutEffect,
-                declined);
+        return with(named, mesh, datapath);
     }
 
     /** The same configuration with further peers to connect to. */
     public LaunchConfig withMorePeers(List<String> peers) {
-        MeshOptions connected = mesh.with(mesh.targets().withMore(peers));
-        return new LaunchConfig(
-                identity,
-                connected,
-                datapath,
-                listeners,
-                ipam,
-                names,
-                docker,
-                features,
-                networkFlags,
-                logLevel,
-                given,
-                withoutEffect,
-                declined);
+        return with(identity, mesh.with(mesh.targets().withMore(peers)), datapath);
     }
 
     /** The same configuration with different firewall hooks for a network policy controller. */
     public LaunchConfig with(ExternalPolicyMode hooks) {
-        return new LaunchConfig(
-                identity,
-                mesh,
-                datapath.with(hooks),
-                listeners,
-                ipam,
-                names,
-                docker,
-                features,
-                networkFlags,
-                logLevel,
-                given,
-                withoutEffect,
-                declined);
+        return with(identity, mesh, datapath.with(hooks));
     }
 
     public LaunchConfig with(PasswordSource passwords) {
+        return with(identity, mesh.with(passwords), datapath);
+    }
+
+    private LaunchConfig with(Identity identity, MeshOptions mesh, DatapathOptions datapath) {
         return new LaunchConfig(
                 identity,
-                mesh.with(passwords),
+                mesh,
                 datapath,
                 listeners,
                 ipam,

@@ -41,9 +41,7 @@ public sealed interface ListenAddress {
             } else if (host.contains(":")) {
                 return Optional.empty();
             }
-            boolean digits =
-                    !port.isEmpty() && port.length() <= 5 && port.chars().allMatch(c -> c >= '0' && c <= '9');
-            if (!digits || Integer.parseInt(port) > MAX_PORT) {
+            if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > MAX_PORT) {
                 return Optional.empty();
             }
             return Optional.of(new Tcp(host, Integer.parseInt(port)));

@@ -46,25 +46,19 @@ public record MeshOptions(
     }
 
     MeshOptions with(Targets others) {
+        return with(passwordSource, others);
+    }
+
+    MeshOptions with(PasswordSource source) {
+        return with(Optional.of(source), targets);
+    }
+
+    private MeshOptions with(Optional<PasswordSource> passwordSource, Targets targets) {
         return new MeshOptions(
                 host,
                 port,
                 password,
                 passwordSource,
-                trustedSubnets,
-                admitted,
-                tunnelRange,
-                rekeyAfter,
-                minProtocolVersion,
-                others);
-    }
-
-    MeshOptions with(PasswordSource source) {
-        return new MeshOptions(
-                host,
-                port,
-                password,
-                Optional.of(source),
                 trustedSubnets,
                 admitted,
                 tunnelRange,

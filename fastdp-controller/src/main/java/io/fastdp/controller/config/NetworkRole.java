@@ -1,7 +1,5 @@
 package io.fastdp.controller.config;
 
-import java.util.Locale;
-
 /**
  * Whether fastdp is the containers' main network, or an additional one beside another CNI plugin (ADR 54). All nodes
  * of a network have the same role.
@@ -20,9 +18,4 @@ public enum NetworkRole {
      * clusters, clouds, Docker and Tailscale draw theirs from RFC 1918 and RFC 6598.
      */
     public static final String SECONDARY_RANGE = "198.18.0.0/16";
-
-    /** The name in messages and reports. */
-    public String text() {
-        return name().toLowerCase(Locale.ROOT);
-    }
 }

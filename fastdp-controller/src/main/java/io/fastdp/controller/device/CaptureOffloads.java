@@ -2,6 +2,7 @@ package io.fastdp.controller.device;
 
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.LinkFeature;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TransmitChecksum;
 import java.util.Optional;
@@ -53,20 +54,8 @@ public final class CaptureOffloads {
         });
     }
 
-    private interface Change {
-        void make() throws NetlinkException;
-    }
-
     /** Makes the change; returns whether the link exists. */
-    private static boolean ifThere(Change change) throws NetlinkException {
-        try {
-            change.make();
-            return true;
-        } catch (NetlinkException e) {
-            if (!e.is(Errno.ENODEV)) {
-                throw e;
-            }
-            return false;
-        }
+    private static boolean ifThere(NetlinkCalls.Action change) throws NetlinkException {
+        return NetlinkCalls.attempt(change, Errno.ENODEV);
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Names of the links that the agent creates. Operators know them, and the reset removes links by these names. */
@@ -77,17 +78,13 @@ public final class DeviceNames {
     private static final Set<String> SHARED = Set.of(ROUTER_PORT, DATAPATH_PORT, SLEEVE_PORT, CAPTURE, TUNNEL_PARENT);
 
     private static final int ID_LENGTH = 7;
-    private static final int SHORTEST_ID = 5;
+    private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-zA-Z]{5,}");
 
     private DeviceNames() {}
 
     /** A name that contains the container's id, for operators; derived from the namespace if there is no such id. */
     public static String ofContainer(String container, NetworkNamespace namespace, String interfaceName) {
-        boolean id = container.length() >= SHORTEST_ID
-                && container
-                        .chars()
-                        .allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'));
-        return id
+        return CONTAINER_ID.matcher(container).matches()
                 ? CONTAINER_PREFIX + container.substring(0, Math.min(ID_LENGTH, container.length()))
                 : uniqueOf(namespace, interfaceName);
     }

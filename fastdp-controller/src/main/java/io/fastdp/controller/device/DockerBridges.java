@@ -30,7 +30,7 @@ public final class DockerBridges {
     private List<DnsAllowRules> last = List.of();
 
     public DockerBridges(LaunchConfig config) {
-        names = config.names().filter(any -> config.docker().isPresent());
+        names = config.docker().isPresent() ? config.names() : Optional.empty();
     }
 
     /**

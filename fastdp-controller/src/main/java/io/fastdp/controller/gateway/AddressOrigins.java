@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Enums;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.ipam.address.Cidr;
@@ -49,7 +50,7 @@ final class AddressOrigins {
         for (String line : new String(content, UTF_8).lines().toList()) {
             try {
                 List<String> words = Splitter.on(' ').splitToList(line);
-                String word = words.get(words.size() - 1).toUpperCase(Locale.ROOT);
+                String word = words.getLast().toUpperCase(Locale.ROOT);
                 read.put(
                         Cidr.parse(words.get(0)),
                         Enums.getIfPresent(Origin.class, word).or(Origin.GATEWAY));
@@ -108,9 +109,7 @@ final class AddressOrigins {
     }
 
     List<Cidr> with(Origin... wanted) {
-        return origins.keySet().stream()
-                .filter(each -> List.of(wanted).contains(origins.get(each)))
-                .toList();
+        return List.copyOf(Maps.filterValues(origins, List.of(wanted)::contains).keySet());
     }
 
     /** Writes the file if something has changed. */

@@ -43,6 +43,10 @@ final class GatewayIpv6Addresses {
         this.range = range;
     }
 
+    Optional<Ipv6Range> range() {
+        return range;
+    }
+
     /** Adopts the bridge's IPv6 addresses that are derived from this address under other prefixes. */
     void adopt(BridgeAddresses addresses, Cidr address) throws IOException {
         addresses.derivedIpv6(address).stream()

@@ -115,8 +115,8 @@ public final class HostGateway implements HostAttachment, Closeable {
      * @param owned the address ranges that this peer owns
      */
     public synchronized HostRulesReconciler.State facts(List<Cidr> owned, List<DnsAllowRules> dns) {
-        return new HostRulesReconciler.State(exposures.all(), owned, joined, ipv6.facts(exposures.all(), owned), dns)
-                .withRouted(routed.forHostRules());
+        return new HostRulesReconciler.State(
+                exposures.all(), owned, joined, ipv6.facts(exposures.all(), owned), dns, routed.forHostRules());
     }
 
     /** The network's role; only in a primary network is the host a gateway. */
@@ -327,14 +327,7 @@ public final class HostGateway implements HostAttachment, Closeable {
         origins.of(old).ifPresent(origin -> origins.put(next, origin));
         attacher.bridgeAddresses().gatewayRecords().replace(old, Optional.of(next));
         hide(attacher, old);
-        attacher.bridgeAddresses().reroute(old.address(), next.address());
-        Optional<IpPrefix> derived = ipv6.current(old);
-        if (derived.isPresent()) {
-            attacher.bridgeAddresses()
-                    .reroute(
-                            derived.get().address(),
-                            ipv6.current(next).orElseThrow().address());
-        }
+        attacher.bridgeAddresses().reroute(old, next, ipv6.range());
         clash = Optional.empty();
     }
 

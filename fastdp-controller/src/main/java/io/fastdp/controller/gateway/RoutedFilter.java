@@ -18,6 +18,7 @@ import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftFamily;
@@ -185,17 +186,13 @@ public final class RoutedFilter implements Closeable {
                 return List.of();
             }
             RoutedAccess now = access.get();
-            try {
-                return table.keys(RoutedRules.refused(version)).stream()
-                        .map(key -> IpAddresses.exact(key.octets()))
-                        .filter(source -> !isAdmitted(source, now))
-                        .toList();
-            } catch (NetlinkException e) {
-                if (e.is(Errno.ENOENT)) {
-                    return List.of(); // Another program has just deleted the table, which the next audit restores.
-                }
-                throw e;
-            }
+            // If another program has just deleted the table, the next audit restores it.
+            return NetlinkCalls.ifPresent(() -> table.keys(RoutedRules.refused(version)), Errno.ENOENT)
+                    .orElse(List.of())
+                    .stream()
+                    .map(key -> IpAddresses.exact(key.octets()))
+                    .filter(source -> !isAdmitted(source, now))
+                    .toList();
         }
 
         void reconcile(Optional<RoutedAccess> wanted) {

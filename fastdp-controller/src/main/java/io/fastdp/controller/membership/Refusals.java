@@ -32,6 +32,10 @@ final class Refusals {
     private Duration nextLog = Duration.ZERO;
 
     private record Refusal(InetAddress address, Duration last, boolean isRepeated, boolean isLogged) {
+        boolean hasExpired(Duration now) {
+            return now.minus(last).compareTo(MEMORY) >= 0;
+        }
+
         String text() {
             String host = InetAddresses.toAddrString(address);
             return "refused a connection from " + host + ", which is not a known address; `fastdp connect " + host
@@ -41,7 +45,7 @@ final class Refusals {
 
     /** The first refusal of an address is not logged, because a new member can dial before the gossip about it arrives. */
     void record(InetAddress address, Duration now) {
-        byAddress.values().removeIf(each -> now.minus(each.last()).compareTo(MEMORY) >= 0);
+        byAddress.values().removeIf(each -> each.hasExpired(now));
         Refusal before = byAddress.remove(address);
         if (byAddress.size() >= MAX_ADDRESSES) {
             byAddress.values().stream().min(RELEVANCE).ifPresent(least -> byAddress.remove(least.address()));
@@ -57,10 +61,7 @@ final class Refusals {
     }
 
     List<Problem> problems(Predicate<InetAddress> isAdmitted, Duration now) {
-        byAddress
-                .values()
-                .removeIf(each -> isAdmitted.test(each.address())
-                        || now.minus(each.last()).compareTo(MEMORY) >= 0);
+        byAddress.values().removeIf(each -> isAdmitted.test(each.address()) || each.hasExpired(now));
         List<Problem> problems = new ArrayList<>();
         byAddress.values().stream()
                 .sorted(RELEVANCE.reversed())

@@ -1,6 +1,7 @@
 package io.fastdp.controller.mtu;
 
 import io.fastdp.controller.attach.AttachmentSearch;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.device.VethPair;
 import io.fastdp.netlink.NetlinkException;
@@ -22,9 +23,6 @@ import java.util.stream.Collectors;
  * silently drops a frame that exceeds the MTU of the next link. Confined to one thread.
  */
 public final class DeviceMtuSetter {
-    /** A link with a smaller MTU has no IPv6. With a larger one again, it gets the kernel's default settings. */
-    private static final int IPV6_MTU = 1280;
-
     private final RouteNetlink route;
     private final String bridge;
     private final String datapath;
@@ -99,7 +97,8 @@ public final class DeviceMtuSetter {
         route.links().setMtu(master.index(), mtu);
         assigned.complete(mtu, missed);
         applied = OptionalInt.of(mtu);
-        if (master.mtu() < IPV6_MTU && mtu >= IPV6_MTU) {
+        // A link that gets IPv6 back has the kernel's default settings.
+        if (master.mtu() < Ipv6Range.MIN_MTU && mtu >= Ipv6Range.MIN_MTU) {
             LinkSettings.refuseRouterAdvertisements(bridge);
         }
     }

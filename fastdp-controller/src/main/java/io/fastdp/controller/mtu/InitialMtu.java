@@ -54,13 +54,12 @@ public final class InitialMtu {
         if (targets.isPresent()) {
             return new PodMtu(targets.getAsInt(), "routes to the peers given; paths are not measured yet");
         }
-        int elsewhere = DEFAULT_ROUTE_PROBES.stream()
+        OptionalInt elsewhere = DEFAULT_ROUTE_PROBES.stream()
                 .mapToInt(this::fits)
                 .filter(mtu -> mtu < LOOPBACK)
-                .findFirst()
-                .orElse(LOOPBACK);
-        return elsewhere < LOOPBACK
-                ? new PodMtu(elsewhere, "default route; paths are not measured yet")
+                .findFirst();
+        return elsewhere.isPresent()
+                ? new PodMtu(elsewhere.getAsInt(), "default route; paths are not measured yet")
                 : new PodMtu(PodMtu.WEAVE_NET, "no route to any peer");
     }
 

@@ -1,5 +1,6 @@
 package io.fastdp.controller.mtu;
 
+import com.google.common.collect.Sets;
 import io.fastdp.controller.device.RepairBackoff;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.ForwardingState;
@@ -144,8 +145,7 @@ public final class PodMtuReconciler {
                 .filter(peer -> !state.endpoints().announcing().contains(peer) && !PodMtu.runsFastdp(state, peer))
                 .collect(Collectors.toSet());
         Set<PeerName> known = weavePeers.update(silent, state.endpoints().announcing(), now);
-        Optional<PodMtu> found =
-                PodMtu.of(state, known.stream().filter(silent::contains).collect(Collectors.toSet()));
+        Optional<PodMtu> found = PodMtu.of(state, Sets.intersection(known, silent));
         // A value that only one check sees may come from a connection that is still being set up.
         Optional<PodMtu> steady = found.flatMap(path -> seen.map(last -> last.mtu() > path.mtu() ? last : path));
         seen = found;

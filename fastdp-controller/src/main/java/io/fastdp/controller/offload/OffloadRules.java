@@ -59,9 +59,8 @@ final class OffloadRules {
     OffloadRules(List<Link> all) {
         links = Maps.uniqueIndex(all, Link::index);
         for (Link link : all) {
-            Optional<LinkIndex> parent = link.details()
-                    .peer()
-                    .filter(any -> link.details().peerNamespaceId().isEmpty());
+            Optional<LinkIndex> parent =
+                    link.details().peerNamespaceId().isEmpty() ? link.details().peer() : Optional.empty();
             Stream.concat(link.master().stream(), parent.stream()).forEach(other -> {
                 adjacent.put(link.index(), other);
                 adjacent.put(other, link.index());

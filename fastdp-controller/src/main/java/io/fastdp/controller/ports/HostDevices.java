@@ -1,7 +1,8 @@
 package io.fastdp.controller.ports;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.fastdp.controller.device.DeviceNames;
-import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -10,10 +11,8 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -55,9 +54,9 @@ record HostDevices(List<String> uplinks, List<Device> internal, List<Guest> gues
         for (IpPrefix each : ELSEWHERE) {
             defaults.add(router.deviceTo(each.address()));
         }
-        Map<LinkIndex, List<IpPrefix>> members =
+        ListMultimap<LinkIndex, IpPrefix> members =
                 byDevice(senders.members().stream().map(IpPrefix::host).toList(), router);
-        Map<LinkIndex, List<IpPrefix>> admitted = byDevice(senders.admitted(), router);
+        ListMultimap<LinkIndex, IpPrefix> admitted = byDevice(senders.admitted(), router);
         Set<LinkIndex> outward = new HashSet<>(defaults);
         for (Link link : links) {
             if (!link.isOfKind("bridge") && (leadsOutside(link) || members.containsKey(link.index()))) {
@@ -79,9 +78,9 @@ record HostDevices(List<String> uplinks, List<Device> internal, List<Guest> gues
                 continue;
             }
             internal.add(new Device(name, link.details().kind().orElse("")));
-            admitted.getOrDefault(link.index(), List.of()).forEach(each -> guests.add(new Guest(name, each)));
+            admitted.get(link.index()).forEach(each -> guests.add(new Guest(name, each)));
             if (!isOwn) {
-                members.getOrDefault(link.index(), List.of()).forEach(each -> guests.add(new Guest(name, each)));
+                members.get(link.index()).forEach(each -> guests.add(new Guest(name, each)));
             }
         }
         guests.sort(Comparator.comparing(Guest::toString));
@@ -89,20 +88,20 @@ record HostDevices(List<String> uplinks, List<Device> internal, List<Guest> gues
     }
 
     /** A network that is wider than a device's route is not behind that device, so {@code 0.0.0.0/0} admits no container. */
-    private static Map<LinkIndex, List<IpPrefix>> byDevice(List<IpPrefix> networks, Router router)
+    private static ListMultimap<LinkIndex, IpPrefix> byDevice(List<IpPrefix> networks, Router router)
             throws NetlinkException {
-        Map<LinkIndex, List<IpPrefix>> found = new HashMap<>();
+        ListMultimap<LinkIndex, IpPrefix> found = ArrayListMultimap.create();
         for (IpPrefix network : networks) {
             LinkIndex device = router.deviceTo(network.network());
             if (device.equals(router.deviceTo(network.last()))) {
-                found.computeIfAbsent(device, any -> new ArrayList<>()).add(network.subnet());
+                found.put(device, network.subnet());
             }
         }
         return found;
     }
 
     private static boolean leadsOutside(Link link) {
-        boolean isTap = link.isOfKind("tun") && !link.mac().equals(MacAddress.of(0));
+        boolean isTap = link.isOfKind("tun") && !link.mac().isZero();
         boolean isVirtual = isTap || link.isOfKind("veth") || link.isOfKind("netkit") || link.isOfKind("dummy");
         return !isVirtual || UPLINK_NAME.matcher(link.name()).matches();
     }

@@ -12,6 +12,7 @@ import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.MeshOptions;
+import io.fastdp.controller.device.BestEffort;
 import io.fastdp.controller.membership.KnownMember;
 import io.fastdp.controller.membership.Members;
 import io.fastdp.controller.ports.PortPlan.Ports;
@@ -285,23 +286,12 @@ public final class PortGuard implements Closeable {
 
     /** A failure of one IP version does not hold up the other. */
     private void apply(PortPlan plan) throws IOException {
-        Optional<String> unsupported = Optional.empty();
-        Optional<IOException> failure = Optional.empty();
-        for (PortFilter filter : filters) {
-            try {
-                Optional<String> reason = filter.apply(plan);
-                unsupported = unsupported.or(() -> reason);
-            } catch (IOException e) {
-                failure = failure.or(() -> Optional.of(e));
-            }
-        }
-        if (failure.isPresent()) {
-            throw failure.get();
-        }
+        List<String> unsupported = new ArrayList<>();
+        BestEffort.run(filters, filter -> filter.apply(plan).ifPresent(unsupported::add));
         if (unsupported.isEmpty()) {
             problems.resolve(UNGUARDED);
         } else {
-            String line = UNGUARDED + ", because " + unsupported.get();
+            String line = UNGUARDED + ", because " + unsupported.getFirst();
             if (mayUseIptables()) { // Otherwise the operator has taken charge of the host's rules.
                 problems.report(UNGUARDED, ProblemCode.PORTS_UNGUARDED, line);
             }

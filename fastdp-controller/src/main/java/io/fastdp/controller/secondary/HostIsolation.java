@@ -3,6 +3,7 @@ package io.fastdp.controller.secondary;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.attach.OtherAddressFilter;
 import io.fastdp.controller.device.BridgeException;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
@@ -58,12 +59,7 @@ public final class HostIsolation implements Closeable {
             throws BridgeException {
         try {
             IsolationTables tables = new IsolationTables(NftNetlink.open(kernel), bridge);
-            try {
-                tables.ensure();
-            } catch (NetlinkException e) {
-                tables.close();
-                throw e;
-            }
+            NetlinkCalls.closingOnFailure(tables::close, tables::ensure);
             return new HostIsolation(tables, route, bridge, problems);
         } catch (NetlinkException e) {
             throw BridgeException.of(

@@ -2,6 +2,7 @@ package io.fastdp.controller.secondary;
 
 import io.fastdp.firewall.table.AgentMark;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.IpPrefix;
@@ -37,6 +38,7 @@ public final class ReturnRoutes {
     private static final int GENERATE_NO_ADDRESS = 1;
     private static final IpPrefix ALL_IPV4 = IpPrefix.parse("0.0.0.0/0");
     private static final IpPrefix ALL_IPV6 = IpPrefix.parse("::/0");
+    private static final Errno[] UNSUPPORTED = {Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT};
     private static final Logger LOG = LoggerFactory.getLogger(ReturnRoutes.class);
 
     private final RouteNetlink route;
@@ -54,7 +56,7 @@ public final class ReturnRoutes {
                     ensure(bridge, all);
                 }
             } catch (NetlinkException e) {
-                if (!isUnsupported(e)) {
+                if (!e.is(UNSUPPORTED)) {
                     throw e;
                 }
                 unsupported.add(all);
@@ -88,19 +90,10 @@ public final class ReturnRoutes {
     public static List<String> remove(RouteNetlink route) throws NetlinkException {
         boolean existed = false;
         for (IpPrefix all : List.of(ALL_IPV4, ALL_IPV6)) {
-            try {
-                existed |= route.routes().delete(rule(all));
-            } catch (NetlinkException e) {
-                if (!isUnsupported(e)) {
-                    throw e;
-                }
-            }
+            existed |= NetlinkCalls.ifPresent(() -> route.routes().delete(rule(all)), UNSUPPORTED)
+                    .orElse(false);
         }
         return existed ? List.of("routing rule " + PRIORITY) : List.of();
-    }
-
-    private static boolean isUnsupported(NetlinkException e) {
-        return e.is(Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT);
     }
 
     private static MarkRule rule(IpPrefix all) {

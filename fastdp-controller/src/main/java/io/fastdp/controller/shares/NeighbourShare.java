@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Keeps a container that scans a subnet from filling the neighbour tables, which all network namespaces share. An
@@ -58,11 +59,8 @@ final class NeighbourShare implements ShareEnforcer.Share {
     private void search() throws IOException {
         long capacity = Long.MAX_VALUE;
         for (String version : VERSIONS) {
-            capacity = Math.min(
-                    capacity,
-                    Sysctl.read(version + "/neigh/default/gc_thresh3")
-                            .map(Long::parseLong)
-                            .orElse(capacity));
+            Optional<String> limit = Sysctl.read(version + "/neigh/default/gc_thresh3");
+            capacity = Math.min(capacity, limit.map(Long::parseLong).orElse(capacity));
         }
         long share = capacity / PARTS;
         try (RouteNetlink route = RouteNetlink.open(kernel)) {

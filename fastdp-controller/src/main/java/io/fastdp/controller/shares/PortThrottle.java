@@ -3,7 +3,6 @@ package io.fastdp.controller.shares;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
-import com.google.common.primitives.Ints;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.HookPriority;
@@ -78,7 +77,7 @@ public final class PortThrottle implements ShareEnforcer.Share {
         for (LinkIndex port :
                 Sets.union(counts.elementSet(), scores.elementSet()).immutableCopy()) {
             int score = scores.count(port) + (counts.count(port) > MAX_MISSES ? 1 : -1);
-            scores.setCount(port, Ints.constrainToRange(score, 0, MAX_SCORE));
+            scores.setCount(port, Math.clamp(score, 0, MAX_SCORE));
         }
         List<Attachment> throttled = scores.isEmpty()
                 ? List.of()

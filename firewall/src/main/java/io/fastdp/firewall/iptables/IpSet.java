@@ -1,5 +1,6 @@
 package io.fastdp.firewall.iptables;
 
+import com.google.common.collect.Sets;
 import io.fastdp.base.process.HostProgram;
 import io.fastdp.base.process.HostProgram.Result;
 import io.fastdp.firewall.backend.HostRules;
@@ -54,14 +55,14 @@ public interface IpSet {
                 input.append("create " + HostRules.OWNED + " hash:net family inet\n");
             }
             Set<Cidr> there = before.orElse(Set.of());
-            networks.stream().filter(network -> !there.contains(network)).forEach(network -> {
+            for (Cidr network : Sets.difference(networks, there)) {
                 LOG.info("adding entry {} to {} of 0", network, HostRules.OWNED);
                 input.append("add " + HostRules.OWNED + " " + network + "\n");
-            });
-            there.stream().filter(network -> !networks.contains(network)).forEach(network -> {
+            }
+            for (Cidr network : Sets.difference(there, networks)) {
                 LOG.info("deleting entry {} from {} of 0", network, HostRules.OWNED);
                 input.append("del " + HostRules.OWNED + " " + network + "\n");
-            });
+            }
             if (!input.isEmpty()) {
                 requireSuccess(ipset.run(input.toString(), "restore", "-exist"));
             }

@@ -1,5 +1,6 @@
 package io.fastdp.firewall.iptables;
 
+import com.google.common.collect.Lists;
 import io.fastdp.firewall.iptables.IptablesPlan.Removal;
 import io.fastdp.firewall.iptables.IptablesTables.Chain;
 import io.fastdp.netlink.IpVersion;
@@ -14,11 +15,9 @@ import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -98,7 +97,7 @@ record IptablesNft(Iptables programs, IpVersion family, NetlinkKernel kernel) im
                     tables.put(name, chains);
                 }
             }
-            return IptablesTables.of(tables);
+            return new IptablesTables(tables, /* hasHandles= */ true);
         }
     }
 
@@ -136,16 +135,10 @@ record IptablesNft(Iptables programs, IpVersion family, NetlinkKernel kernel) im
             programs.restore(plan.input());
         }
         // Delete last, so that packets always pass either the old rules or the new ones.
-        List<NftChange> changes = new ArrayList<>();
         try (NftNetlink nft = NftNetlink.open(kernel)) {
-            for (Removal removal : plan.removals()) {
-                changes.add(change(removal));
-                if (changes.size() == MAX_BATCH) {
-                    nft.commit(changes);
-                    changes.clear();
-                }
+            for (List<Removal> batch : Lists.partition(plan.removals(), MAX_BATCH)) {
+                nft.commit(batch.stream().map(this::change).toList());
             }
-            nft.commit(changes);
         }
     }
 
@@ -166,12 +159,8 @@ record IptablesNft(Iptables programs, IpVersion family, NetlinkKernel kernel) im
         try (NftNetlink nft = NftNetlink.open(kernel)) {
             for (Map.Entry<String, Map<String, NftChain.Base>> table : BASE_CHAINS.entrySet()) {
                 for (NftChain chain : nft.chains(new TableName(NftFamily.of(family), table.getKey()))) {
-                    Optional<NftChain.Base> wanted =
-                            Optional.ofNullable(table.getValue().get(chain.name()));
-                    if (wanted.isPresent()
-                            && !chain.base()
-                                    .filter(base -> isSame(base, wanted.get()))
-                                    .isPresent()) {
+                    NftChain.Base wanted = table.getValue().get(chain.name());
+                    if (wanted != null && !hasHookAndPriority(chain, wanted)) {
                         String name = NftFamily.of(family) + " " + table.getKey() + " " + chain.name();
                         throw new IOException(
                                 "chain " + name + " does not have the hook and priority that iptables expects, so"
@@ -183,7 +172,8 @@ record IptablesNft(Iptables programs, IpVersion family, NetlinkKernel kernel) im
         }
     }
 
-    private static boolean isSame(NftChain.Base one, NftChain.Base other) {
-        return one.hook() == other.hook() && one.priority() == other.priority();
+    private static boolean hasHookAndPriority(NftChain chain, NftChain.Base wanted) {
+        return chain.base().stream()
+                .anyMatch(base -> base.hook() == wanted.hook() && base.priority() == wanted.priority());
     }
 }

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +33,10 @@ public final class IptablesPlan {
     private final StringBuilder input = new StringBuilder();
     private final List<Removal> removals = new ArrayList<>();
 
-    /** The lines of the table that is being planned. */
+    /** The name of the table that is being planned. */
+    private String table = "";
+
+    /** The lines of that table. */
     private final List<String> lines = new ArrayList<>();
 
     private IptablesPlan(IptablesTables found) {
@@ -81,27 +83,28 @@ public final class IptablesPlan {
      */
     static IptablesPlan install(HostRules wanted, Set<FilterRule> known, IptablesTables found) {
         IptablesPlan plan = new IptablesPlan(found);
-        Set<List<String>> ours = canonical(known);
+        Set<List<String>> ours = IptablesSyntax.canonical(known);
         plan.table("filter", () -> {
             plan.policyChains(wanted);
-            wanted.expose().ifPresent(rules -> plan.chain("filter", HostRules.EXPOSE, rules));
+            wanted.expose().ifPresent(rules -> plan.chain(HostRules.EXPOSE, rules));
             plan.forward(wanted.forward(), ours);
             plan.input(wanted.input(), ours);
             if (wanted.expose().isEmpty()) {
-                plan.dropChain("filter", HostRules.EXPOSE);
+                plan.dropChain(HostRules.EXPOSE);
             }
-            plan.encryption("filter");
-            plan.canary("filter");
+            plan.encryption();
+            plan.canary();
         });
         plan.table("nat", () -> {
-            plan.chain("nat", HostRules.NAT, wanted.nat());
-            plan.ordered("nat", "POSTROUTING", wanted.bridged(), ours, i -> "-I POSTROUTING " + (i + 1));
-            plan.ordered("nat", "POSTROUTING", List.of(TO_NAT), canonical(Set.of(TO_NAT)), i -> "-A POSTROUTING");
-            plan.canary("nat");
+            plan.chain(HostRules.NAT, wanted.nat());
+            plan.ordered("POSTROUTING", wanted.bridged(), ours, i -> "-I POSTROUTING " + (i + 1));
+            plan.ordered(
+                    "POSTROUTING", List.of(TO_NAT), IptablesSyntax.canonical(Set.of(TO_NAT)), i -> "-A POSTROUTING");
+            plan.canary();
         });
         plan.table("mangle", () -> {
-            plan.encryption("mangle");
-            plan.canary("mangle");
+            plan.encryption();
+            plan.canary();
         });
         return plan;
     }
@@ -109,23 +112,23 @@ public final class IptablesPlan {
     /** Plans the removal of all rules of the agent. */
     static IptablesPlan uninstall(Set<FilterRule> known, IptablesTables found) {
         IptablesPlan plan = new IptablesPlan(found);
-        Set<List<String>> ours = canonical(known);
+        Set<List<String>> ours = IptablesSyntax.canonical(known);
         plan.table("filter", () -> {
-            plan.remove("filter", "FORWARD", ours);
+            plan.remove("FORWARD", ours);
             plan.input(List.of(), ours);
-            plan.dropChain("filter", HostRules.EXPOSE);
-            plan.encryption("filter");
-            plan.dropChain("filter", CANARY);
+            plan.dropChain(HostRules.EXPOSE);
+            plan.encryption();
+            plan.dropChain(CANARY);
         });
         plan.table("nat", () -> {
-            plan.remove("nat", "POSTROUTING", ours);
-            plan.remove("nat", "POSTROUTING", canonical(Set.of(TO_NAT)));
-            plan.dropChain("nat", HostRules.NAT);
-            plan.dropChain("nat", CANARY);
+            plan.remove("POSTROUTING", ours);
+            plan.remove("POSTROUTING", IptablesSyntax.canonical(Set.of(TO_NAT)));
+            plan.dropChain(HostRules.NAT);
+            plan.dropChain(CANARY);
         });
         plan.table("mangle", () -> {
-            plan.encryption("mangle");
-            plan.dropChain("mangle", CANARY);
+            plan.encryption();
+            plan.dropChain(CANARY);
         });
         return plan;
     }
@@ -135,12 +138,12 @@ public final class IptablesPlan {
         IptablesPlan plan = new IptablesPlan(found);
         plan.table(
                 "filter",
-                () -> plan.dropAll(
-                        "filter", HostRules.POLICY, (chain, rule) -> IptablesSyntax.jumpsTo(rule, HostRules.POLICY)));
+                () -> plan.dropAll(HostRules.POLICY, (chain, rule) -> IptablesSyntax.jumpsTo(rule, HostRules.POLICY)));
         return plan;
     }
 
     private void table(String name, Runnable content) {
+        table = name;
         lines.clear();
         content.run();
         if (!lines.isEmpty()) {
@@ -148,10 +151,6 @@ public final class IptablesPlan {
             lines.forEach(line -> input.append(line).append('\n'));
             input.append("COMMIT\n");
         }
-    }
-
-    private static Set<List<String>> canonical(Set<FilterRule> rules) {
-        return rules.stream().map(IptablesPlan::canonical).collect(Collectors.toUnmodifiableSet());
     }
 
     private static List<String> canonical(FilterRule rule) {
@@ -166,12 +165,12 @@ public final class IptablesPlan {
         wanted.forward().stream()
                 .map(rule -> rule.verdict().chain())
                 .filter(Set.of(HostRules.POLICY, HostRules.POLICY_EGRESS)::contains)
-                .filter(chain -> found.chain("filter", chain).isEmpty())
+                .filter(chain -> found.chain(table, chain).isEmpty())
                 .forEach(chain -> lines.add("-N " + chain));
     }
 
     /** Replaces a chain of the agent if it differs. The lines flush and refill it within the table's atomic update. */
-    private void chain(String table, String chain, List<FilterRule> rules) {
+    private void chain(String chain, List<FilterRule> rules) {
         List<List<String>> there = found.rules(table, chain).stream()
                 .map(IptablesSyntax::canonical)
                 .toList();
@@ -182,14 +181,14 @@ public final class IptablesPlan {
         }
     }
 
-    private void dropChain(String table, String chain) {
+    private void dropChain(String chain) {
         if (found.chain(table, chain).isPresent()) {
-            drop(table, List.of(chain));
+            drop(List.of(chain));
         }
     }
 
     /** Deletes chains, which may jump to each other. */
-    private void drop(String table, List<String> chains) {
+    private void drop(List<String> chains) {
         if (found.hasHandles()) {
             chains.forEach(chain -> removals.add(new Removal(Scope.RULES, table, chain, 0)));
             chains.forEach(chain -> removals.add(new Removal(Scope.CHAIN, table, chain, 0)));
@@ -200,7 +199,7 @@ public final class IptablesPlan {
     }
 
     /** Deletes the rules of a chain that match the predicate. */
-    private void delete(String table, String chain, Predicate<List<String>> which) {
+    private void delete(String chain, Predicate<List<String>> which) {
         List<List<String>> rules = found.rules(table, chain);
         for (int i = 0; i < rules.size(); i++) {
             if (which.test(rules.get(i))) {
@@ -216,9 +215,8 @@ public final class IptablesPlan {
     /**
      * Removes Weave Net's rules that drop packets without its encryption mark, since the agent does not set that mark.
      */
-    private void encryption(String table) {
+    private void encryption() {
         dropAll(
-                table,
                 ENCRYPTION,
                 // Calico uses the same mark, in chains of its own.
                 (chain, rule) -> (chain.equals("OUTPUT") && rule.contains(ENCRYPTED_MARK))
@@ -226,16 +224,14 @@ public final class IptablesPlan {
     }
 
     /** Deletes the chains whose name has a prefix, and the rules of other chains that belong to them. */
-    private void dropAll(String table, String prefix, BiPredicate<String, List<String>> belongs) {
+    private void dropAll(String prefix, BiPredicate<String, List<String>> belongs) {
         found.chains(table)
                 .filter(chain -> !chain.startsWith(prefix))
-                .forEach(chain -> delete(table, chain, rule -> belongs.test(chain, rule)));
-        drop(
-                table,
-                found.chains(table).filter(chain -> chain.startsWith(prefix)).toList());
+                .forEach(chain -> delete(chain, rule -> belongs.test(chain, rule)));
+        drop(found.chains(table).filter(chain -> chain.startsWith(prefix)).toList());
     }
 
-    private void canary(String table) {
+    private void canary() {
         if (found.chain(table, CANARY).isEmpty()) {
             lines.add(":" + CANARY + " - [0:0]");
         }
@@ -249,12 +245,12 @@ public final class IptablesPlan {
     private void forward(List<FilterRule> wanted, Set<List<String>> ours) {
         List<FilterRule> first =
                 wanted.stream().takeWhile(rule -> !rule.matchesOutbound()).toList();
-        Set<List<String>> last = canonical(Set.copyOf(wanted.subList(first.size(), wanted.size())));
+        Set<List<String>> last = IptablesSyntax.canonical(Set.copyOf(wanted.subList(first.size(), wanted.size())));
         int passed = 0;
         int behind = 0;
         boolean isLastFound = false;
         boolean isTooEarly = false;
-        for (List<String> rule : found.rules("filter", "FORWARD")) {
+        for (List<String> rule : found.rules(table, "FORWARD")) {
             List<String> normal = IptablesSyntax.canonical(rule);
             if (ours.contains(normal)) {
                 isLastFound |= last.contains(normal);
@@ -272,11 +268,11 @@ public final class IptablesPlan {
         }
         int skipped = behind;
         IntFunction<String> where = i -> "-I FORWARD " + (i + 1 + (i < first.size() ? 0 : skipped));
-        if (isTooEarly || !isInstalled("filter", "FORWARD", wanted, ours)) {
-            remove("filter", "FORWARD", ours);
+        if (isTooEarly || !isInstalled("FORWARD", wanted, ours)) {
+            remove("FORWARD", ours);
             insert(wanted, where);
         } else {
-            removeDuplicates("filter", "FORWARD", ours);
+            removeDuplicates("FORWARD", ours);
         }
     }
 
@@ -285,13 +281,12 @@ public final class IptablesPlan {
      *
      * @param where returns the start of the line that inserts the rule with the given index
      */
-    private void ordered(
-            String table, String chain, List<FilterRule> wanted, Set<List<String>> ours, IntFunction<String> where) {
-        if (!isInstalled(table, chain, wanted, ours)) {
-            remove(table, chain, ours);
+    private void ordered(String chain, List<FilterRule> wanted, Set<List<String>> ours, IntFunction<String> where) {
+        if (!isInstalled(chain, wanted, ours)) {
+            remove(chain, ours);
             insert(wanted, where);
         } else {
-            removeDuplicates(table, chain, ours);
+            removeDuplicates(chain, ours);
         }
     }
 
@@ -299,7 +294,7 @@ public final class IptablesPlan {
      * Returns whether a shared chain has these rules in order, and no other rule of the agent. Duplicates are ignored
      * if they can be deleted by handle.
      */
-    private boolean isInstalled(String table, String chain, List<FilterRule> wanted, Set<List<String>> ours) {
+    private boolean isInstalled(String chain, List<FilterRule> wanted, Set<List<String>> ours) {
         Stream<List<String>> there = found.rules(table, chain).stream()
                 .map(IptablesSyntax::canonical)
                 .filter(ours::contains);
@@ -309,16 +304,16 @@ public final class IptablesPlan {
     }
 
     /** Deletes all but the first copy of each rule of the agent. */
-    private void removeDuplicates(String table, String chain, Set<List<String>> ours) {
+    private void removeDuplicates(String chain, Set<List<String>> ours) {
         Set<List<String>> seen = new HashSet<>();
-        delete(table, chain, rule -> {
+        delete(chain, rule -> {
             List<String> normal = IptablesSyntax.canonical(rule);
             return ours.contains(normal) && !seen.add(normal);
         });
     }
 
-    private void remove(String table, String chain, Set<List<String>> ours) {
-        delete(table, chain, rule -> ours.contains(IptablesSyntax.canonical(rule)));
+    private void remove(String chain, Set<List<String>> ours) {
+        delete(chain, rule -> ours.contains(IptablesSyntax.canonical(rule)));
     }
 
     private void insert(List<FilterRule> rules, IntFunction<String> where) {
@@ -331,7 +326,7 @@ public final class IptablesPlan {
     private void input(List<FilterRule> wanted, Set<List<String>> ours) {
         List<List<String>> missing =
                 new ArrayList<>(wanted.stream().map(IptablesPlan::canonical).toList());
-        delete("filter", "INPUT", rule -> {
+        delete("INPUT", rule -> {
             List<String> normal = IptablesSyntax.canonical(rule);
             boolean isMarked = rule.contains(HostRules.CONTROL_PORT_COMMENT) || rule.contains(HostRules.DNS_COMMENT);
             return !missing.remove(normal) && (isMarked || ours.contains(normal));

@@ -101,9 +101,7 @@ public final class IptablesSnapshot {
     }
 
     public boolean hasDropPolicy(String table, String chain) {
-        return tables.chain(table, chain)
-                .filter(found -> found.policy().equals("DROP"))
-                .isPresent();
+        return tables.hasDropPolicy(table, chain);
     }
 
     /**

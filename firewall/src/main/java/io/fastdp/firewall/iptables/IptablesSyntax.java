@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Converts rules to iptables command-line arguments, and parses and formats lines of {@code iptables-save}. Pure. */
 public final class IptablesSyntax {
@@ -94,6 +96,11 @@ public final class IptablesSyntax {
         addOption(option, options);
         Collections.sort(options);
         return options;
+    }
+
+    /** Returns the canonical form of each of the agent's rules. */
+    public static Set<List<String>> canonical(Set<FilterRule> rules) {
+        return rules.stream().map(rule -> canonical(words(rule))).collect(Collectors.toUnmodifiableSet());
     }
 
     private static void addOption(StringBuilder option, List<String> options) {

@@ -11,14 +11,13 @@ import java.util.stream.Stream;
 
 /** The parsed tables, chains and rules of one iptables flavour. Immutable once read. */
 public final class IptablesTables {
-    private static final String POLICY_DROP = "DROP";
-
-    private final Map<String, Map<String, Chain>> tables = new HashMap<>();
-
+    private final Map<String, Map<String, Chain>> tables;
     private final boolean hasHandles;
 
-    private IptablesTables(boolean numbered) {
-        this.hasHandles = numbered;
+    /** The chains are keyed by table name and chain name. */
+    IptablesTables(Map<String, Map<String, Chain>> tables, boolean hasHandles) {
+        this.tables = tables;
+        this.hasHandles = hasHandles;
     }
 
     /**
@@ -34,16 +33,9 @@ public final class IptablesTables {
         }
     }
 
-    /** Wraps chains whose rules have handles, keyed by table name and chain name. */
-    static IptablesTables of(Map<String, Map<String, Chain>> tables) {
-        IptablesTables made = new IptablesTables(true);
-        made.tables.putAll(tables);
-        return made;
-    }
-
     /** Parses the output of {@code iptables-save}. Invalid lines are skipped, as they cannot be rules of the agent. */
     public static IptablesTables parse(String text) {
-        IptablesTables parsed = new IptablesTables(false);
+        IptablesTables parsed = new IptablesTables(new HashMap<>(), /* hasHandles= */ false);
         Map<String, Chain> table = new HashMap<>();
         for (String line : text.lines().toList()) {
             if (line.startsWith("*")) {
@@ -97,9 +89,11 @@ public final class IptablesTables {
 
     /** Whether forwarded packets are dropped unless a rule accepts them. */
     public boolean dropsForwarded() {
-        return chain("filter", "FORWARD")
-                .filter(chain -> chain.policy().equals(POLICY_DROP))
-                .isPresent();
+        return hasDropPolicy("filter", "FORWARD");
+    }
+
+    boolean hasDropPolicy(String table, String chain) {
+        return chain(table, chain).map(Chain::policy).equals(Optional.of("DROP"));
     }
 
     /** Whether packets to containers pass the policy controller's chains. */

@@ -217,7 +217,7 @@ public final class ManagedTable implements Closeable {
                     .add(new Step(set, false, difference.deleted(), content.batchSize()));
             steps.add(new Step(set, true, difference.added(), content.batchSize()));
         }
-        steps.addAll(Lists.reverse(deletions));
+        steps.addAll(deletions.reversed());
         for (Step step : steps) {
             for (List<NftElement> batch : Lists.partition(step.elements(), step.batchSize())) {
                 changes.add(step.adds() ? make.addElements(step.set(), batch) : make.deleteElements(step.set(), batch));

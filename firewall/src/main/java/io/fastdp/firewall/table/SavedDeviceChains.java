@@ -53,7 +53,7 @@ public final class SavedDeviceChains {
             return rules;
         }
         List<NftRule> result = new ArrayList<>(rules);
-        NftRule last = rules.isEmpty() ? NftRule.builder().accept() : result.remove(rules.size() - 1);
+        NftRule last = rules.isEmpty() ? NftRule.builder().accept() : result.removeLast();
         result.add(new NftRule(last.expressions(), COMMENT.formatted(isEgress ? "egress" : "ingress")));
         return result;
     }

@@ -116,7 +116,9 @@ class IptablesPlanTest {
                 true,
                 OptionalInt.empty(),
                 6783,
-                Optional.of(new RuleOptions.DockerBridge("docker0", Optional.of(address))));
+                Optional.of(new RuleOptions.DockerBridge("docker0", Optional.of(address))),
+                true,
+                false);
 
         tables.restore(IptablesPlan.install(
                         SampleRules.of(docker, List.of(), List.of(), false), SampleRules.known(docker), tables.read())

@@ -38,7 +38,9 @@ class NftablesBackendKernelTest {
             false,
             OptionalInt.of(6784),
             6783,
-            Optional.of(new RuleOptions.DockerBridge("docker0", Optional.empty())));
+            Optional.of(new RuleOptions.DockerBridge("docker0", Optional.empty())),
+            true,
+            false);
 
     private static HostRules wanted() {
         return SampleRules.of(OWNED_APART, List.of(EXPOSED), OWNED, true);
