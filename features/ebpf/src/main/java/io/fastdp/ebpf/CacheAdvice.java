@@ -32,10 +32,12 @@ final class CacheAdvice {
                     .map(cache -> Finding.note(
                             "the eBPF cache is " + cache.summary(), "remove that cause, or the flag --ebpf"));
         }
+        if (!wouldHelp || report.declined().contains("ebpf")) {
+            return Optional.empty();
+        }
         return Optional.of(Finding.note(
-                        "this node's containers send many packets, and each of them passes the bridge and netfilter",
-                        "if no rule of the host must see every packet, start the agent with --ebpf (EBPF=1)"))
-                .filter(note -> wouldHelp && !report.declined().contains("ebpf"));
+                "this node's containers send many packets, and each of them passes the bridge and netfilter",
+                "if no rule of the host must see every packet, start the agent with --ebpf (EBPF=1)"));
     }
 
     static boolean wouldHelp(NodeReadings readings) {

@@ -167,9 +167,10 @@ public final class CacheFeature implements Feature<CacheFeature.Settings, CacheS
 
         private ConnectionCache.Network network(LaunchConfig config, Node node) {
             boolean hasBridge = node.host().bridge().type() != BridgeType.FASTDP;
-            Optional<Cidr> directRange = config.ipam().range().filter(any -> settings.hasDirectRouting());
+            Optional<Cidr> directRange =
+                    settings.hasDirectRouting() ? config.ipam().range() : Optional.empty();
             return new ConnectionCache.Network(
-                    Optional.of(config.datapath().bridge()).filter(name -> hasBridge),
+                    hasBridge ? Optional.of(config.datapath().bridge()) : Optional.empty(),
                     config.mesh().vxlanPort(),
                     directRange.map(range -> range.network().prefix()),
                     () -> peers(node.network().state()));

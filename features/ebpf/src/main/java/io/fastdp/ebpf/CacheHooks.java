@@ -11,8 +11,10 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds, attaches and detaches the cache's programs, including those that an earlier agent has left. Other programs on
@@ -23,10 +25,6 @@ final class CacheHooks {
 
     private interface Visitor {
         void visit(BpfProgram program) throws NetlinkException;
-    }
-
-    boolean isSupported() throws NetlinkException {
-        return tcx.isSupported();
     }
 
     static List<Hook> of(LinkIndex link) {
@@ -59,14 +57,10 @@ final class CacheHooks {
     }
 
     private void visitAttached(List<Link> links, Visitor visitor) throws NetlinkException {
-        List<Integer> seen = new ArrayList<>();
+        Set<Integer> seen = new HashSet<>();
         for (Link link : links) {
             for (Hook hook : of(link.index())) {
-                List<Integer> unseen = tcx.programs(hook).stream()
-                        .filter(id -> !seen.contains(id))
-                        .toList();
-                visitOwn(unseen, visitor);
-                seen.addAll(unseen);
+                visitOwn(tcx.programs(hook).stream().filter(seen::add).toList(), visitor);
             }
         }
     }

@@ -4,6 +4,7 @@ import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.bpf.Tcx;
 import io.fastdp.netlink.bpf.Tcx.Hook;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -65,7 +66,7 @@ public final class CacheRemoval {
     }
 
     private static List<Link> links(NetlinkKernel kernel) throws IOException {
-        if (!new CacheHooks().isSupported()) {
+        if (!new Tcx().isSupported()) {
             return List.of();
         }
         try (RouteNetlink route = RouteNetlink.open(kernel)) {

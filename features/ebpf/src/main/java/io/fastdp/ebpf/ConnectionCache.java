@@ -9,6 +9,7 @@ import io.fastdp.ebpf.CacheStatus.State;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.bpf.Tcx;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.QdiscEvents;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -147,7 +148,7 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
         if (network.bridge().isEmpty()) {
             return Optional.of(State.NO_LINUX_BRIDGE);
         }
-        return new CacheHooks().isSupported() ? Optional.empty() : Optional.of(State.NO_TCX);
+        return new Tcx().isSupported() ? Optional.empty() : Optional.of(State.NO_TCX);
     }
 
     private void runSession(Network network) throws IOException {

@@ -1,6 +1,5 @@
 package io.fastdp.guests;
 
-import com.google.common.collect.Lists;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.attach.AttachmentHooks;
@@ -76,7 +75,7 @@ public final class GuestFeature implements Feature<GuestFeature.Settings, GuestR
         if (!standby.isEmpty()) {
             parts.add("on standby: " + Abridged.join(standby, 1));
         } else if (!report.moves().isEmpty()) {
-            parts.add(Lists.reverse(report.moves()).get(0).text());
+            parts.add(report.moves().getLast().text());
         }
         return String.join("; ", parts);
     }

@@ -1,5 +1,7 @@
 package io.fastdp.guard;
 
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
@@ -10,14 +12,10 @@ import io.fastdp.guard.table.PortAddress;
 import io.fastdp.netlink.route.LinkIndex;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -47,11 +45,10 @@ final class ClaimReporter {
 
     /** Replaces the reported claims. */
     void report(Collection<PortAddress> claims, List<Attachment> containers) {
-        Map<LinkIndex, Set<Address>> byPort = new TreeMap<>(Comparator.comparingInt(LinkIndex::value));
-        claims.forEach(each ->
-                byPort.computeIfAbsent(each.port(), port -> new TreeSet<>()).add(each.address()));
+        SetMultimap<LinkIndex, Address> byPort = TreeMultimap.create();
+        claims.forEach(each -> byPort.put(each.port(), each.address()));
         List<String> lines = new ArrayList<>();
-        byPort.forEach((port, addresses) -> {
+        byPort.asMap().forEach((port, addresses) -> {
             Optional<Attachment> container = containers.stream()
                     .filter(each -> each.hostIndex().equals(port))
                     .findAny();

@@ -108,9 +108,7 @@ public final class GuardFeature implements Feature<GuardFeature.Settings, GuardS
         @Override
         public void beforeAdoption(Adoption node) throws NetlinkException {
             if (guard.isPresent()) {
-                var agent = new SourceGuard.Agent(
-                        node.mesh(), node.state(), node.scheduler(), node.attached(), node.gateway());
-                guard.get().start(agent, node.found());
+                guard.get().start(node);
             }
         }
 

@@ -51,9 +51,7 @@ final class IngressPorts implements Closeable {
         }
         for (Attachment each : containers) {
             long age = now - firstSeenNanos.computeIfAbsent(each.hostIndex(), port -> now);
-            boolean isOutsideCni =
-                    each.identifier().isPresent() && each.network().isEmpty();
-            boolean hasAllFilters = isOutsideCni || age >= CHAIN_TIMEOUT.toNanos();
+            boolean hasAllFilters = each.isManual() || age >= CHAIN_TIMEOUT.toNanos();
             if (hasAllFilters && !hasFilter(each.hostIndex())) {
                 found.put(each.hostIndex(), each.hostLink());
             }

@@ -14,9 +14,8 @@ import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.forwarding.ForwardingState;
-import io.fastdp.controller.gateway.HostGateway;
-import io.fastdp.controller.kernel.KernelScheduler;
 import io.fastdp.controller.state.BootId;
+import io.fastdp.feature.Feature;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.guard.GuardStatus.State;
 import io.fastdp.guard.gossip.OwnerGossip;
@@ -26,7 +25,6 @@ import io.fastdp.guard.owner.RankedAddresses;
 import io.fastdp.guard.owner.Reservation;
 import io.fastdp.guard.table.PortAddress;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
@@ -52,7 +50,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,25 +90,13 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     private final Optional<KernelEnforcer> enforcer;
     private final ClaimReporter reporter;
     private final AtomicBoolean refreshQueued = new AtomicBoolean();
-    private volatile @Nullable Agent agent;
+    private volatile Feature.@Nullable Adoption agent;
     private @Nullable GossipChannel channel;
 
     /** The containers as they were last found, and their addresses that were withheld from the agent then. */
     private List<Attachment> containers = List.of();
 
     private Set<PortAddress> withheld = Set.of();
-
-    /**
-     * The parts of the running agent that the guard uses.
-     *
-     * @param scheduler runs the guard's periodic work
-     */
-    public record Agent(
-            Mesh mesh,
-            Supplier<ForwardingState> state,
-            KernelScheduler scheduler,
-            AttachedContainers attached,
-            HostGateway gateway) {}
 
     /**
      * Loads the saved owners. The kernel's table stays as it is until {@link #start}.
@@ -152,12 +137,8 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         this.ingressPorts = new IngressPorts(inventory.route(), QdiscEvents.open(kernel));
     }
 
-    /**
-     * Puts the guard in force. Call this before the mesh starts, and before the agent reads the bridge's forwarding entries.
-     *
-     * @param found the containers that are attached, which the agent's list adopts afterwards
-     */
-    public void start(Agent parts, List<Attachment> found) throws NetlinkException {
+    /** Puts the guard in force. Call this before the mesh starts, and before the agent reads the bridge's forwarding entries. */
+    public void start(Feature.Adoption parts) throws NetlinkException {
         if (enforcer.isEmpty()) {
             AgentTable.SOURCES.remove(kernel);
         }
@@ -166,7 +147,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
             reload();
             readRemote(parts.state().get());
             channel = parts.mesh().channel(OwnerGossip.CHANNEL, gossip);
-            screen(found);
+            screen(parts.found());
             evictForeignMacs(Set.of());
         }
         agent = parts;
@@ -174,7 +155,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
 
     /** Schedules the periodic work. Call this after {@link #start}, once the containers are adopted. */
     public void startAudit() {
-        Agent parts = Objects.requireNonNull(agent);
+        Feature.Adoption parts = Objects.requireNonNull(agent);
         parts.scheduler().every(AUDIT_INTERVAL, "source guard audit", () -> audit(parts));
     }
 
@@ -276,7 +257,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     }
 
     private void queueRefresh() {
-        Agent parts = agent;
+        Feature.Adoption parts = agent;
         if (parts != null && refreshQueued.compareAndSet(false, true)) {
             parts.scheduler().run("source guard", () -> {
                 refreshQueued.set(false);
@@ -289,7 +270,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     }
 
     /** Applies the other nodes' addresses, and has the containers screened again if that concerns one of them. */
-    private void refresh(Agent parts) throws NetlinkException {
+    private void refresh(Feature.Adoption parts) throws NetlinkException {
         ForwardingState state = parts.state().get();
         boolean concerned;
         synchronized (this) {
@@ -334,7 +315,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         }
     }
 
-    private void audit(Agent parts) throws NetlinkException {
+    private void audit(Feature.Adoption parts) throws NetlinkException {
         reload();
         refresh(parts);
         synchronized (this) {

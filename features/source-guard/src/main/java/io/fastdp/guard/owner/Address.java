@@ -1,9 +1,9 @@
 package io.fastdp.guard.owner;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -83,11 +83,7 @@ public record Address(long high, long low) implements Comparable<Address> {
 
     /** Converts an address that is not a MAC address. */
     public InetAddress toIp() {
-        try {
-            return InetAddress.getByAddress(octets());
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException(toMac() + " is not an IP address", e);
-        }
+        return IpAddresses.of(octets());
     }
 
     /** This address and, for a MAC address, the IPv6 link-local address that follows from it (RFC 4291, appendix A). */

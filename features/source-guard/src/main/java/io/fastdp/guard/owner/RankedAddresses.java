@@ -154,10 +154,6 @@ public final class RankedAddresses {
         return ~first;
     }
 
-    public boolean contains(Address address) {
-        return rankOf(address) != ABSENT;
-    }
-
     public int size() {
         return entries.length / STRIDE;
     }

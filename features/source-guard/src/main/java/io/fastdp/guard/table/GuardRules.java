@@ -25,7 +25,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The sets and rules of the guard's tables. The sets say who owns what. Stateless.
@@ -85,6 +84,31 @@ final class GuardRules {
 
     private static final PacketField[] SOURCE_IPV6 = {PacketField.network(8, 8), PacketField.network(16, 8)};
 
+    private static final Claim OF_SOURCE_MAC =
+            new Claim("source-mac", GuardRules::ethernet, ClaimType.MAC, Kind.MAC, SOURCE_MAC);
+    private static final Claim OF_ARP_IP =
+            new Claim("arp-ip", GuardRules::arp, ClaimType.ARP, Kind.IPV4, ARP_SENDER_IP);
+    private static final Claim OF_ARP_MAC =
+            new Claim("arp-mac", GuardRules::arp, ClaimType.ARP, Kind.MAC, ARP_SENDER_MAC);
+    private static final Claim OF_REDIRECT =
+            new Claim("redirect", GuardRules::icmpRedirect, ClaimType.REDIRECT, Kind.IPV4, PacketField.IPV4_SOURCE);
+    private static final Claim OF_SOURCE_IPV6 =
+            new Claim("source-ipv6", NftRule::builder, ClaimType.NDP, Kind.IPV6, SOURCE_IPV6);
+    private static final Claim OF_TARGET =
+            new Claim("target", () -> message(NEIGHBOUR_ADVERTISEMENT), ClaimType.NDP, Kind.IPV6, TARGET);
+
+    /** The fields in which some frames claim an address. */
+    private record Claim(
+            String name, Supplier<NftRule.Builder> frames, ClaimType type, Kind kind, List<PacketField> fields) {
+        Claim(String name, Supplier<NftRule.Builder> frames, ClaimType type, Kind kind, PacketField... fields) {
+            this(name, frames, type, kind, List.of(fields));
+        }
+
+        PacketField[] key() {
+            return fields.toArray(PacketField[]::new);
+        }
+    }
+
     private GuardRules() {}
 
     /** The addresses that have an owner on any node. */
@@ -133,75 +157,37 @@ final class GuardRules {
         for (ClaimType type : ClaimType.values()) {
             content.counter(counter(type));
         }
-        List<NftRule> check = new ArrayList<>(Stream.of(
-                        reserved(
-                                content,
-                                reservation,
-                                GuardRules::ethernet,
-                                "source-mac",
-                                ClaimType.MAC,
-                                Kind.MAC,
-                                SOURCE_MAC),
-                        reserved(
-                                content,
-                                reservation,
-                                () -> ofType(EtherTypes.ARP),
-                                "arp-ip",
-                                ClaimType.ARP,
-                                Kind.IPV4,
-                                ARP_SENDER_IP),
-                        reserved(
-                                content,
-                                reservation,
-                                () -> ofType(EtherTypes.ARP),
-                                "arp-mac",
-                                ClaimType.ARP,
-                                Kind.MAC,
-                                ARP_SENDER_MAC))
-                .flatMap(Optional::stream)
-                .toList());
+        List<NftRule> check = new ArrayList<>();
+        for (Claim claim : List.of(OF_SOURCE_MAC, OF_ARP_IP, OF_ARP_MAC)) {
+            reserved(content, reservation, claim).ifPresent(check::add);
+        }
         check.addAll(check());
-        List<NftRule> discovery = new ArrayList<>(discovery());
-        reserved(content, reservation, NftRule::builder, "source-ipv6", ClaimType.NDP, Kind.IPV6, SOURCE_IPV6)
-                .ifPresent(discovery::add);
-        reserved(
-                        content,
-                        reservation,
-                        () -> message(NEIGHBOUR_ADVERTISEMENT),
-                        "target",
-                        ClaimType.NDP,
-                        Kind.IPV6,
-                        TARGET)
-                .ifPresent(discovery::add);
+        List<NftRule> discovery = discovery();
+        for (Claim claim : List.of(OF_SOURCE_IPV6, OF_TARGET)) {
+            reserved(content, reservation, claim).ifPresent(discovery::add);
+        }
         return content.chain(NftChain.of(DISCOVERY), discovery).chain(NftChain.of(CHECK), check);
     }
 
     /** Adds a chain that refuses a claim of a reserved address without an owner, and returns the rule that jumps there. */
-    private static Optional<NftRule> reserved(
-            TableContent content,
-            Reservation reservation,
-            Supplier<NftRule.Builder> frames,
-            String name,
-            ClaimType type,
-            Kind kind,
-            PacketField... claimed) {
-        Predicate<Range<Address>> isOfKind = range -> range.lowerEndpoint().kind() == kind;
+    private static Optional<NftRule> reserved(TableContent content, Reservation reservation, Claim claim) {
+        Predicate<Range<Address>> isOfKind = range -> range.lowerEndpoint().kind() == claim.kind();
+        Supplier<NftRule.Builder> frames = claim.frames();
+        PacketField[] claimed = claim.key();
         return reservation.ranges().stream().filter(isOfKind).findFirst().map(range -> {
             List<NftRule> rules = new ArrayList<>();
             reservation
                     .exceptions()
                     .forEach((port, allowed) -> allowed.stream()
                             .filter(isOfKind)
-                            .forEach(each ->
-                                    rules.add(within(frames.get().is(PORT, FieldValue.link(port)), each, claimed)
-                                            .goBack())));
-            rules.add(
-                    frames.get().renew(refused(kind).name(), withPort(claimed)).goOn());
-            rules.add(NftRule.builder().count(counter(type)).drop());
-            content.chain(NftChain.of(RESERVED + name), rules);
+                            .map(each -> within(frames.get().is(PORT, FieldValue.link(port)), each, claimed))
+                            .forEach(rule -> rules.add(rule.goBack())));
+            rules.add(recording(frames.get(), claim));
+            rules.add(NftRule.builder().count(counter(claim.type())).drop());
+            content.chain(NftChain.of(RESERVED + claim.name()), rules);
             return within(frames.get(), range, claimed)
-                    .isNotIn(owned(kind).name(), claimed)
-                    .jump(RESERVED + name);
+                    .isNotIn(owned(claim.kind()).name(), claimed)
+                    .jump(RESERVED + claim.name());
         });
     }
 
@@ -263,10 +249,7 @@ final class GuardRules {
     }
 
     private static List<NftRule> check() {
-        List<NftRule> rules = new ArrayList<>(refuse(GuardRules::ethernet, ClaimType.MAC, Kind.MAC, SOURCE_MAC));
-        rules.addAll(refuse(() -> ofType(EtherTypes.ARP), ClaimType.ARP, Kind.IPV4, ARP_SENDER_IP));
-        rules.addAll(refuse(() -> ofType(EtherTypes.ARP), ClaimType.ARP, Kind.MAC, ARP_SENDER_MAC));
-        rules.addAll(refuse(GuardRules::icmpRedirect, ClaimType.REDIRECT, Kind.IPV4, PacketField.IPV4_SOURCE));
+        List<NftRule> rules = refuse(OF_SOURCE_MAC, OF_ARP_IP, OF_ARP_MAC, OF_REDIRECT);
         rules.add(icmpv6().isBetween(ICMP_TYPE, FieldValue.u8(ROUTER_SOLICITATION), FieldValue.u8(REDIRECT))
                 .goTo(DISCOVERY));
         // The rules see through one VLAN tag, but a receiver strips any number of tags with the VLAN id 0.
@@ -277,8 +260,7 @@ final class GuardRules {
     }
 
     private static List<NftRule> discovery() {
-        List<NftRule> rules = new ArrayList<>(refuse(NftRule::builder, ClaimType.NDP, Kind.IPV6, SOURCE_IPV6));
-        rules.addAll(refuse(() -> message(NEIGHBOUR_ADVERTISEMENT), ClaimType.NDP, Kind.IPV6, TARGET));
+        List<NftRule> rules = refuse(OF_SOURCE_IPV6, OF_TARGET);
         // A redirect can state its target's MAC address. Containers that route send honest ones, so they are not
         // counted.
         rules.add(foreign(message(REDIRECT), Kind.IPV6, TARGET).drop());
@@ -290,13 +272,19 @@ final class GuardRules {
     }
 
     /** The claim is recorded by a rule of its own, because a rule ends when its set is full. */
-    private static List<NftRule> refuse(
-            Supplier<NftRule.Builder> frames, ClaimType type, Kind kind, PacketField... claimed) {
-        return List.of(
-                foreign(frames.get(), kind, claimed)
-                        .renew(refused(kind).name(), withPort(claimed))
-                        .goOn(),
-                foreign(frames.get(), kind, claimed).count(counter(type)).drop());
+    private static List<NftRule> refuse(Claim... claims) {
+        List<NftRule> rules = new ArrayList<>();
+        for (Claim claim : claims) {
+            Supplier<NftRule.Builder> refused = () -> foreign(claim.frames().get(), claim.kind(), claim.key());
+            rules.add(recording(refused.get(), claim));
+            rules.add(refused.get().count(counter(claim.type())).drop());
+        }
+        return rules;
+    }
+
+    /** Ends a rule by adding the claim to the set of refused ones. */
+    private static NftRule recording(NftRule.Builder frames, Claim claim) {
+        return frames.renew(refused(claim.kind()).name(), withPort(claim.key())).goOn();
     }
 
     private static NftRule.Builder foreign(NftRule.Builder frames, Kind kind, PacketField... claimed) {
@@ -315,6 +303,10 @@ final class GuardRules {
         return ofType(EtherTypes.IPV4)
                 .is(IPV4_PROTOCOL, FieldValue.u8(ICMP))
                 .is(ICMP_TYPE, FieldValue.u8(ICMP_REDIRECT));
+    }
+
+    private static NftRule.Builder arp() {
+        return ofType(EtherTypes.ARP);
     }
 
     private static NftRule.Builder icmpv6() {
