@@ -37,6 +37,7 @@ final class AgentContext {
     final IpsecSetup encryption;
 
     final RunningFeatures features;
+    final ContainerRuntime docker;
     final ExceededShares shares;
     final AlignedClock clock = AlignedClock.start();
     final EventQueue queue = new EventQueue();
@@ -61,7 +62,7 @@ final class AgentContext {
         this.stateFile = new StateFile(AgentFile.STATE.path(config.identity().dbPrefix()));
         this.encryption = new IpsecSetup(kernel, config.mesh());
 
-        ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
+        this.docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
         this.shares = new ExceededShares(clock, container -> DockerContainers.nameOf(docker, container));
         problems.watch(shares::problems);
         this.features =

@@ -32,39 +32,22 @@ import java.util.function.Supplier;
  * Implements {@link AgentControl}, the interface through which the HTTP API and the extensions query and control the
  * agent. It exists before the agent has started, and reports the status "starting" until then. Afterwards it delegates
  * to the {@link RunningAgent}. Thread-safe.
+ *
+ * @param parts the names of the agent's devices and files
+ * @param extension contributes further reasons why the agent is not ready
+ * @param onHandBack stops the agent and hands the node back to Weave Net's router
+ * @param agent supplies nothing until the agent has started
  */
-final class AgentFacade implements AgentControl {
-    private final String version = ProgramVersion.text();
-    private final HostResourceNames parts;
-    private final AgentExtension extension;
-    private final ExceededShares shares;
-    private final Supplier<CompletionStage<String>> handBack;
-    private final Supplier<Optional<RunningAgent>> agent;
-
-    /**
-     * Creates the interface for an agent that has not started yet.
-     *
-     * @param parts the names of the agent's devices and files
-     * @param extension contributes further reasons why the agent is not ready
-     * @param handBack stops the agent and hands the node back to Weave Net's router
-     * @param agent supplies nothing until the agent has started
-     */
-    AgentFacade(
-            HostResourceNames parts,
-            AgentExtension extension,
-            ExceededShares shares,
-            Supplier<CompletionStage<String>> handBack,
-            Supplier<Optional<RunningAgent>> agent) {
-        this.agent = agent;
-        this.parts = parts;
-        this.extension = extension;
-        this.shares = shares;
-        this.handBack = handBack;
-    }
-
+record AgentFacade(
+        HostResourceNames parts,
+        AgentExtension extension,
+        ExceededShares shares,
+        Supplier<CompletionStage<String>> onHandBack,
+        Supplier<Optional<RunningAgent>> agent)
+        implements AgentControl {
     @Override
     public AgentStatus status() {
-        return agent.get().map(this::status).orElseGet(() -> AgentStatus.starting(version, parts));
+        return agent.get().map(this::status).orElseGet(() -> AgentStatus.starting(ProgramVersion.text(), parts));
     }
 
     private AgentStatus status(RunningAgent running) {
@@ -79,7 +62,7 @@ final class AgentFacade implements AgentControl {
         Optional<Problem> notReady =
                 collector.host().notReadyReason().or(() -> extension.whyNotReady(router, host.ipam()));
         return FeatureSnapshot.withHealthOfFeatures(new AgentStatus(
-                version,
+                ProgramVersion.text(),
                 parts,
                 new AgentStatus.Health(true, notReady, List.copyOf(problems), hang()),
                 router,
@@ -157,7 +140,7 @@ final class AgentFacade implements AgentControl {
 
     @Override
     public CompletionStage<String> handBack() {
-        return ask(running -> handBack.get());
+        return ask(running -> onHandBack.get());
     }
 
     @Override

@@ -37,9 +37,9 @@ final class AgentStartup {
                 agent.shares,
                 succession::handBack,
                 () -> Optional.ofNullable(published.get()));
-        DoctorRpcHandler findings = new DoctorRpcHandler(
-                DiagnosticsAssembly.doctor(agent.config, agent.kernel, agent.extension, facade),
-                agent.config.ipam().isolation().isOn());
+        var diagnostics = new DiagnosticsAssembly(agent, facade);
+        var findings = new DoctorRpcHandler(
+                diagnostics.doctor(), agent.config.ipam().isolation().isOn());
         NodeSurvey survey = new NodeSurvey(facade, NetworkFlags.binding(agent.config.networkFlags()));
         HttpApi api = agent.parts.add(
                 HttpApi.open(agent.config.listeners(), facade, new NetworkCheck(findings, facade, survey)));
@@ -53,14 +53,7 @@ final class AgentStartup {
 
         api.startSampling();
         core.host().rpc().register(NodeSummary.KIND, (requester, request) -> survey.summary());
-        DiagnosticsAssembly.registerRpcHandlers(
-                agent.config,
-                agent.kernel,
-                agent.extension,
-                facade,
-                findings,
-                agent.features.allowsMulticast(),
-                agent.parts);
+        diagnostics.registerRpcHandlers(findings);
         agent.parts.add(
                 agent.extension.start(facade, failure -> agent.onEnd.accept(AgentLifecycle.Outcome.failed(failure))));
         return running;

@@ -1,14 +1,11 @@
 package io.fastdp.agent;
 
 import io.fastdp.agent.diagnostics.DockerCheck;
-import io.fastdp.agent.diagnostics.DockerRuntime;
 import io.fastdp.agent.diagnostics.VerifyTargets;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.http.InProcessDoctorClient;
 import io.fastdp.agent.status.AgentControl;
-import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.bridge.HostResourceNames;
-import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler;
@@ -31,49 +28,45 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Connects the diagnostics to the agent: its doctor, and the handlers that answer other nodes. */
-final class DiagnosticsAssembly {
-    private DiagnosticsAssembly() {}
+record DiagnosticsAssembly(AgentContext context, AgentControl agent) {
 
     /** The doctor does not check the API server, since the agent already reports an unreachable one as a problem. */
-    static Doctor doctor(LaunchConfig config, NetlinkKernel kernel, AgentExtension extension, AgentControl agent) {
+    Doctor doctor() {
+        LaunchConfig config = context.config;
         String root = config.identity().hostRoot();
         Path host = Path.of(root.isEmpty() ? "/" : root);
         return new Doctor(
-                kernel,
+                context.kernel,
                 new InProcessDoctorClient(agent),
                 new Doctor.Environment(
                         HostResourceNames.of(config),
                         host,
-                        extension.cniDirectories(),
-                        List.of(new DockerCheck(host), extension.runtimeCheck(host)),
+                        context.extension.cniDirectories(),
+                        List.of(new DockerCheck(host), context.extension.runtimeCheck(host)),
                         Features.diagnostics()),
                 config.mesh().password().isPresent());
     }
 
     /** Registers the handlers for requests from other nodes. The agent must be running. */
-    static void registerRpcHandlers(
-            LaunchConfig config,
-            NetlinkKernel kernel,
-            AgentExtension extension,
-            AgentControl agent,
-            DoctorRpcHandler findings,
-            boolean allowsMulticast,
-            Closer parts) {
+    void registerRpcHandlers(DoctorRpcHandler findings) {
+        LaunchConfig config = context.config;
+        NetlinkKernel kernel = context.kernel;
         PeerRpc rpc = agent.peerRpc().orElseThrow();
         HostResourceNames names = HostResourceNames.of(config);
         StatusSource pages = new InProcessDoctorClient(agent);
         rpc.register(DoctorRpcHandler.KIND, findings);
         DirectRouteSource direct = Features.directPaths();
-        VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
+        VerifyRpcHandler tests = context.parts.add(new VerifyRpcHandler(
                 kernel,
                 agent.attachments().orElseThrow(),
-                () -> VerifyTargets.of(config, extension.service(), agent.status()),
+                () -> VerifyTargets.of(config, context.extension.service(), agent.status()),
                 rpc::isReachable,
                 pages,
                 direct));
-        ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
+        ContainerRuntime docker = context.docker;
+        boolean allowsMulticast = context.features.allowsMulticast();
         var served = new FeatureDiagnostics.Agent(kernel, rpc, names.bridge(), docker, tests, allowsMulticast);
-        Features.ALL.forEach(feature -> serve(feature, served, agent));
+        Features.ALL.forEach(feature -> serve(feature, served));
         tests.registerWith(rpc);
         rpc.register(LookupRpcHandler.KIND, new LookupRpcHandler(kernel, names.bridge(), docker));
         rpc.register(NextHopRpcHandler.KIND, new NextHopRpcHandler(pages));
@@ -88,7 +81,7 @@ final class DiagnosticsAssembly {
         rpc.register(BundleRpcHandler.KIND, new BundleRpcHandler(names.dbPrefix()));
     }
 
-    private static <S> void serve(Feature<?, S> feature, FeatureDiagnostics.Agent served, AgentControl agent) {
+    private <S> void serve(Feature<?, S> feature, FeatureDiagnostics.Agent served) {
         feature.diagnostics().serve(served, () -> agent.instance(feature).flatMap(Feature.Instance::snapshot));
     }
 }

@@ -16,14 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists and inspects containers through Docker's socket. Stateless. */
-public final class DockerRuntime implements ContainerRuntime {
+public record DockerRuntime(Path socket) implements ContainerRuntime {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-    private final Path socket;
-
-    private DockerRuntime(Path socket) {
-        this.socket = socket;
-    }
 
     /** Docker at this socket. There are no containers while the socket does not exist. */
     public static ContainerRuntime at(Optional<Path> socket) {

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * Handles the HTTP requests that change the node: connecting to and forgetting peers, attaching containers and bridges,
  * exposing the host, leaving the network. Thread-safe; does not block.
  */
-final class ControlHandler {
+record ControlHandler(AgentControl agent) {
     private static final Set<String> PATHS = Set.of(
             "/connect",
             "/forget",
@@ -50,12 +50,6 @@ final class ControlHandler {
 
     private static final int TIMED_OUT = 504;
     private static final String STARTING = "the agent is still starting; try again";
-
-    private final AgentControl agent;
-
-    ControlHandler(AgentControl agent) {
-        this.agent = agent;
-    }
 
     static boolean handles(String path) {
         return PATHS.contains(path) || path.startsWith(EXPOSE);

@@ -4,17 +4,11 @@ import io.fastdp.base.http.HttpReply;
 import io.fastdp.feature.cli.Console;
 
 /** Prints the agent's HTTP responses for a command, and maps them to exit statuses. Stateless. */
-public final class ResponsePrinter {
+public record ResponsePrinter(Console console) {
     /** The exit status with which Weave Net's {@code weave} script reports an HTTP 404. */
     public static final int NOT_FOUND = 4;
 
     private static final String CANCELLED = "cancelled";
-
-    private final Console console;
-
-    public ResponsePrinter(Console console) {
-        this.console = console;
-    }
 
     /** Prints the body unchanged: to standard output on success, or else to standard error. A 404 prints nothing. */
     public int print(HttpReply reply) {

@@ -13,15 +13,7 @@ import java.util.Map;
  * {@code fastdp attach-bridge} and {@code fastdp detach-bridge}: connect another Linux bridge of this host, such as
  * {@code docker0}, to the network, or disconnect it. Stateless.
  */
-public final class AttachBridgeCommand {
-    private final AgentClient agent;
-    private final Console console;
-
-    public AttachBridgeCommand(AgentClient agent, Console console) {
-        this.agent = agent;
-        this.console = console;
-    }
-
+public record AttachBridgeCommand(AgentClient agent, Console console) {
     public int attach(List<String> arguments, Map<String, String> environment) throws UsageException, IOException {
         return post("/attach-bridge", arguments, environment, Command.ATTACH_BRIDGE.usage());
     }

@@ -18,13 +18,7 @@ import java.util.Optional;
  * {@code fastdp bridge-type} and {@code fastdp docker-bridge-ip}: print facts about this host's bridges for scripts.
  * They need no agent. Stateless.
  */
-public final class BridgeInfoCommands {
-    private final Console console;
-
-    public BridgeInfoCommands(Console console) {
-        this.console = console;
-    }
-
+public record BridgeInfoCommands(Console console) {
     /** Prints {@code none}, or one of the bridge types that {@code launch} logs. */
     public int type(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.BRIDGE_TYPE.parse(arguments).requireWords(0, 0);

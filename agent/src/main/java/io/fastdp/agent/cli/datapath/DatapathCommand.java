@@ -14,15 +14,7 @@ import java.util.List;
 /**
  * {@code fastdp datapath}: opens the kernel's openvswitch interface and dispatches to the subcommands. Not thread-safe.
  */
-public final class DatapathCommand {
-    private final NetlinkKernel kernel;
-    private final Console console;
-
-    public DatapathCommand(NetlinkKernel kernel, Console console) {
-        this.kernel = kernel;
-        this.console = console;
-    }
-
+public record DatapathCommand(NetlinkKernel kernel, Console console) {
     /**
      * Runs the command and returns its exit status.
      *

@@ -38,19 +38,9 @@ import java.util.Optional;
  * {@code fastdp capture}: captures a pod's packets on every device that they pass on a node, in pcapng format.
  * Stateless.
  */
-public final class CaptureCommand {
+public record CaptureCommand(AgentClient agent, ContainerDirectoryFactory names, Console console) {
     private static final long MEGABYTE = 1_000_000;
     private static final long GRACE_SECONDS = 3;
-
-    private final AgentClient agent;
-    private final ContainerDirectoryFactory names;
-    private final Console console;
-
-    public CaptureCommand(AgentClient agent, ContainerDirectoryFactory names, Console console) {
-        this.names = names;
-        this.agent = agent;
-        this.console = console;
-    }
 
     public int run(List<String> arguments) throws UsageException, IOException {
         Arguments options = Command.CAPTURE.parse(arguments);

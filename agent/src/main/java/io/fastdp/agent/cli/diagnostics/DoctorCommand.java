@@ -70,22 +70,10 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
 /** {@code fastdp doctor}: diagnoses this node and the other nodes, and prints each fault with its fix. Stateless. */
-public final class DoctorCommand {
+public record DoctorCommand(Map<String, String> environment, ListenAddress address, Console console, boolean terminal) {
     private static final int INCONCLUSIVE = 2;
     private static final int MAX_FINDINGS_PER_NODE = 100;
     private static final String CLEAR = "\r\033[K";
-
-    private final Map<String, String> environment;
-    private final ListenAddress address;
-    private final Console console;
-    private final boolean terminal;
-
-    public DoctorCommand(Map<String, String> environment, ListenAddress address, Console console, boolean terminal) {
-        this.environment = environment;
-        this.address = address;
-        this.console = console;
-        this.terminal = terminal;
-    }
 
     /** Whether standard error is a terminal. */
     public static boolean isTerminal() {

@@ -25,18 +25,8 @@ import java.util.List;
  * application could connect, 1 if not, and 2 if the result is inconclusive.
  * Stateless.
  */
-public final class TraceCommand {
+public record TraceCommand(AgentClient agent, ContainerDirectoryFactory names, Console console) {
     private static final int INCONCLUSIVE = 2;
-
-    private final AgentClient agent;
-    private final ContainerDirectoryFactory names;
-    private final Console console;
-
-    public TraceCommand(AgentClient agent, ContainerDirectoryFactory names, Console console) {
-        this.names = names;
-        this.agent = agent;
-        this.console = console;
-    }
 
     public int run(List<String> arguments) {
         try {

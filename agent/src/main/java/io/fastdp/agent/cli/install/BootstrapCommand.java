@@ -23,7 +23,7 @@ import java.util.Optional;
  * host and waiting for the agent. The script always calls the {@code fastdp} program that it was shipped with. This
  * command is therefore internal and may change between releases.
  */
-public final class BootstrapCommand {
+public record BootstrapCommand(Console console) {
     static final String USAGE = """
             usage: fastdp bootstrap plan DIRECTORY [OPTION ...] | await [--peers] | joined | ready | reset [--force] | hand-back
                    | advise-dns | adopt-dns | release-dns
@@ -40,12 +40,6 @@ public final class BootstrapCommand {
     private static final int CHANGED = 11;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
-    private final Console console;
-
-    public BootstrapCommand(Console console) {
-        this.console = console;
-    }
 
     /** Runs one step and returns its exit status. */
     public int run(List<String> arguments) throws UsageException, IOException {

@@ -15,24 +15,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks before an installation that the host's network suits the agent: forwarding, free ports, the address range and the MTU. */
-final class NetworkChecks {
+record NetworkChecks(InstallHost host, ProcNetReader proc, LaunchConfig config) {
     /** A smaller MTU of the underlay is worth a note. */
     private static final int SMALL_MTU = 1400;
 
     private static final int VXLAN_OVERHEAD = 50;
 
-    private final InstallHost host;
-    private final ProcNetReader proc;
-    private final LaunchConfig config;
-
-    private NetworkChecks(InstallHost host, LaunchConfig config) {
-        this.host = host;
-        this.proc = new ProcNetReader(host);
-        this.config = config;
-    }
-
     static List<InstallCheckResult> run(InstallHost host, InstallOptions options, LaunchConfig config) {
-        NetworkChecks checks = new NetworkChecks(host, config);
+        NetworkChecks checks = new NetworkChecks(host, new ProcNetReader(host), config);
         List<InstallCheckResult> notices = new ArrayList<>();
         checks.forwarding().ifPresent(notices::add);
         // The agent or router that is about to be replaced holds the ports.

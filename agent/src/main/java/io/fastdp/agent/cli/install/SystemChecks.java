@@ -12,15 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks before an installation that the host's operating system can run the agent: Java, systemd, the kernel and CNI. */
-final class SystemChecks {
+record SystemChecks(InstallHost host) {
     /** The directories that {@code ProtectHome=yes} hides from the service. */
     private static final List<String> HIDDEN = List.of("/home", "/root", "/run/user");
-
-    private final InstallHost host;
-
-    private SystemChecks(InstallHost host) {
-        this.host = host;
-    }
 
     static List<InstallCheckResult> run(InstallHost host, InstallOptions options, LaunchConfig config)
             throws IOException {

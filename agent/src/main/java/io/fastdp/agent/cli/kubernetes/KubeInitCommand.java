@@ -17,8 +17,11 @@ import java.util.Map;
 /**
  * {@code fastdp kube-init}: the init container of the Kubernetes pod. Loads kernel modules, enables bridge netfilter,
  * and installs the CNI plugin. Stateless.
+ *
+ * @param settings the sysctl directory {@code net}
  */
-public final class KubeInitCommand {
+public record KubeInitCommand(
+        Modules modules, Path settings, Map<String, String> environment, Console console, Plugin plugin) {
     private static final String BRIDGED_PACKETS = "bridge/bridge-nf-call-iptables";
     private static final String BRIDGED_IPV6 = "bridge/bridge-nf-call-ip6tables";
     /**
@@ -31,12 +34,6 @@ public final class KubeInitCommand {
     private static final List<String> FORWARDING = List.of("openvswitch", "vxlan");
     /** The agent does without this module, which Linux 7.3 removed. */
     private static final String VXLAN_VPORT_TYPE = "vport_vxlan";
-
-    private final Modules modules;
-    private final Path settings;
-    private final Map<String, String> environment;
-    private final Console console;
-    private final Plugin plugin;
 
     /** The modules of the node's kernel. */
     public interface Modules {
@@ -55,20 +52,6 @@ public final class KubeInitCommand {
     public interface Plugin {
         /** Returns the exit status. */
         int install(Map<String, String> environment) throws UsageException, IOException;
-    }
-
-    /**
-     * Creates the command.
-     *
-     * @param settings the sysctl directory {@code net}
-     */
-    public KubeInitCommand(
-            Modules modules, Path settings, Map<String, String> environment, Console console, Plugin plugin) {
-        this.modules = modules;
-        this.settings = settings;
-        this.environment = environment;
-        this.console = console;
-        this.plugin = plugin;
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {

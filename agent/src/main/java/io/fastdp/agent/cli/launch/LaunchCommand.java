@@ -22,27 +22,12 @@ import org.slf4j.LoggerFactory;
 /**
  * {@code fastdp launch}: parses flags and environment variables, logs the resulting configuration, and runs the agent.
  * To keep the agent's start time and memory low, it loads no class that only other subcommands need.
+ *
+ * @param environment variables that provide defaults for flags
+ * @param agent runs the agent with the parsed configuration and returns the exit status
  */
-public final class LaunchCommand {
-    private final Map<String, String> environment;
-    private final PrintStream out;
-    private final PrintStream err;
-    private final ToIntFunction<LaunchConfig> agent;
-
-    /**
-     * Creates the command.
-     *
-     * @param environment variables that provide defaults for flags
-     * @param agent runs the agent with the parsed configuration and returns the exit status
-     */
-    public LaunchCommand(
-            Map<String, String> environment, PrintStream out, PrintStream err, ToIntFunction<LaunchConfig> agent) {
-        this.environment = environment;
-        this.out = out;
-        this.err = err;
-        this.agent = agent;
-    }
-
+public record LaunchCommand(
+        Map<String, String> environment, PrintStream out, PrintStream err, ToIntFunction<LaunchConfig> agent) {
     /** Runs until the agent exits, and returns the exit status. */
     public int run(List<String> arguments) {
         if (SystemdService.isJournal(environment, Path.of("/proc/self/fd/2"))) {

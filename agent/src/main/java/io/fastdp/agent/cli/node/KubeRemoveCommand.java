@@ -24,36 +24,13 @@ import java.util.Map;
 /**
  * {@code fastdp kube-remove}: removes fastdp's devices, rules, CNI plugin and state from a Kubernetes node after its
  * DaemonSet was deleted.
+ *
+ * @param sockets the directory of the agent's socket
+ * @param pause sleeps between two checks of whether the agent has exited
  */
-public final class KubeRemoveCommand {
+public record KubeRemoveCommand(
+        Map<String, String> environment, Console console, ResetCommand.Devices devices, Path sockets, Runnable pause) {
     private static final List<String> PLUGINS = List.of("/opt/cni/bin", "/home/kubernetes/bin");
-
-    private final Map<String, String> environment;
-    private final ManifestVariables variables;
-    private final Console console;
-    private final ResetCommand.Devices devices;
-    private final Path sockets;
-    private final Runnable pause;
-
-    /**
-     * Creates the command.
-     *
-     * @param sockets the directory of the agent's socket
-     * @param pause sleeps between two checks of whether the agent has exited
-     */
-    public KubeRemoveCommand(
-            Map<String, String> environment,
-            Console console,
-            ResetCommand.Devices devices,
-            Path sockets,
-            Runnable pause) {
-        this.environment = environment;
-        this.variables = new ManifestVariables(environment);
-        this.console = console;
-        this.devices = devices;
-        this.sockets = sockets;
-        this.pause = pause;
-    }
 
     /** Removes what {@code fastdp reset} removes, and also the rules and ipsets of weave-npc. */
     public static List<String> removeAll(String bridge, String datapath) throws IOException {
@@ -68,7 +45,8 @@ public final class KubeRemoveCommand {
         }
         Command.KUBE_REMOVE.requireNoArguments(arguments);
         boolean isPrimary = RoleCheck.requested(environment) == NetworkRole.PRIMARY;
-        awaitAgentExit(isPrimary ? "weave-net" : "fastdp-secondary");
+        ManifestVariables variables = new ManifestVariables(environment);
+        awaitAgentExit(variables.dbPrefix(), isPrimary ? "weave-net" : "fastdp-secondary");
         List<String> removed = new ArrayList<>();
         // This comes first, so that no new pod is attached during the removal.
         Path configurations = Path.of(variables.hostRoot() + SetupCniCommand.CONFIG_DIRECTORY);
@@ -94,11 +72,11 @@ public final class KubeRemoveCommand {
     }
 
     /** {@code kubectl delete} returns before the agent has exited, and a running agent would recreate its devices. */
-    private void awaitAgentExit(String daemonSet) {
-        if (AllocationStore.isInUse(variables.dbPrefix())) {
+    private void awaitAgentExit(String dbPrefix, String daemonSet) {
+        if (AllocationStore.isInUse(dbPrefix)) {
             console.out().println("waiting until the agent of this node has exited: delete its DaemonSet " + daemonSet);
         }
-        while (AllocationStore.isInUse(variables.dbPrefix())) {
+        while (AllocationStore.isInUse(dbPrefix)) {
             pause.run();
         }
     }

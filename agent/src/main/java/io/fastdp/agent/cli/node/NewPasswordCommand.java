@@ -13,16 +13,10 @@ import java.util.List;
  * <p>The password has only letters and digits, so that it needs no quotes in a shell or an environment file. It starts
  * with a letter, so that YAML never reads it as a number.
  */
-public final class NewPasswordCommand {
+public record NewPasswordCommand(Console console) {
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final String LETTERS_AND_DIGITS = LETTERS + "0123456789";
     private static final int LENGTH = 32;
-
-    private final Console console;
-
-    public NewPasswordCommand(Console console) {
-        this.console = console;
-    }
 
     /** Prints one password and returns the exit status. */
     public int run(List<String> arguments) throws UsageException {

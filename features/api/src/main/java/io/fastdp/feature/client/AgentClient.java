@@ -24,24 +24,12 @@ import java.util.Optional;
 import java.util.StringJoiner;
 
 /** The command line's client for the agent's HTTP API. Its exceptions carry messages for the operator. Stateless. */
-public final class AgentClient {
+public record AgentClient(ListenAddress address, Duration minWaitBeforeRepeat) {
     /** If the agent closes a connection sooner than this, repeating the request is pointless. */
     private static final Duration MIN_WAIT_BEFORE_REPEAT = Duration.ofSeconds(1);
 
-    private final ListenAddress address;
-    private final Duration minWaitBeforeRepeat;
-
     public AgentClient(ListenAddress address) {
         this(address, MIN_WAIT_BEFORE_REPEAT);
-    }
-
-    public AgentClient(ListenAddress address, Duration minWaitBeforeRepeat) {
-        this.address = address;
-        this.minWaitBeforeRepeat = minWaitBeforeRepeat;
-    }
-
-    public ListenAddress address() {
-        return address;
     }
 
     /** URL-encodes request parameters, each with any number of values. */
