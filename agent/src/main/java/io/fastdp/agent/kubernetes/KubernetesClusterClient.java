@@ -70,6 +70,11 @@ public interface KubernetesClusterClient {
     AgentExtension secondaryExtension(
             ListedPeer self, MembershipMarker membership, Optional<List<String>> initialTargets);
 
+    /** A request to the API server. */
+    interface Query<T> {
+        T ask() throws IOException;
+    }
+
     /** An action on the host's files. */
     interface Step {
         void run() throws IOException;

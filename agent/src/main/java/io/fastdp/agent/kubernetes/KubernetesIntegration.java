@@ -1,8 +1,10 @@
 package io.fastdp.agent.kubernetes;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.diagnostics.KubeletReportCheck;
 import io.fastdp.agent.status.AgentControl;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -40,9 +42,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -125,22 +127,18 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         return retry(timeout, () -> agreement.reach(api));
     }
 
-    private interface ApiCall<T> {
-        T run() throws IOException;
-    }
-
-    private <T> T retry(Duration timeout, ApiCall<T> call) throws IOException {
+    private <T> T retry(Duration timeout, Query<T> query) throws IOException {
         Duration end = timing.now().plus(timeout);
         while (true) {
             try {
-                return call.run();
+                return query.ask();
             } catch (ApiException e) {
                 Duration left = end.minus(timing.now());
-                if (left.isNegative() || left.isZero()) {
+                if (!left.isPositive()) {
                     throw e;
                 }
                 Duration delay = e.retryAfter().orElse(PAUSE);
-                pause(delay.compareTo(left) < 0 ? delay : left);
+                pause(Comparators.min(delay, left));
             }
         }
     }
@@ -223,48 +221,45 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             Optional<List<String>> targets,
             boolean enforces,
             ServiceRangeDiscovery services) {
-        return new Extension(self, membership, exposed, onNetwork, onRollback, targets, enforces, services);
+        return new Extension(follower(self, membership, targets), exposed, onNetwork, onRollback, enforces, services);
     }
 
     @Override
     public AgentExtension secondaryExtension(
             ListedPeer self, MembershipMarker membership, Optional<List<String>> targets) {
-        return new SecondaryExtension(api, timing, ownAddresses, self, membership, targets);
+        return new SecondaryExtension(follower(self, membership, targets));
+    }
+
+    private NodeFollower follower(ListedPeer self, MembershipMarker membership, Optional<List<String>> targets) {
+        return new NodeFollower(api, timing, ownAddresses, self, membership, targets, new AtomicReference<>());
     }
 
     /** The services beside the agent. {@link #extension} describes the parameters. */
     private final class Extension implements AgentExtension {
-        private final ListedPeer self;
-        private final MembershipMarker membership;
+        private final NodeFollower nodes;
         private final List<String> exposed;
         private final Step onNetwork;
         private final Step onRollback;
-        private final Optional<List<String>> targets;
         private final boolean enforces;
         private final ServiceRangeDiscovery services;
-        private final AtomicReference<@Nullable LocalAgentAdapter> ours = new AtomicReference<>();
         private final RollbackCheck rollback;
         /** The present agent's watch, which its features share. */
         private final AtomicReference<@Nullable ClusterWatch> watched = new AtomicReference<>();
 
         Extension(
-                ListedPeer self,
-                MembershipMarker membership,
+                NodeFollower nodes,
                 List<String> exposed,
                 Step onNetwork,
                 Step onRollback,
-                Optional<List<String>> targets,
                 boolean enforces,
                 ServiceRangeDiscovery services) {
-            this.self = self;
-            this.membership = membership;
+            this.nodes = nodes;
             this.exposed = exposed;
             this.onNetwork = onNetwork;
             this.onRollback = onRollback;
-            this.targets = targets;
             this.enforces = enforces;
             this.services = services;
-            this.rollback = new RollbackCheck(api, membership.dbPrefix());
+            this.rollback = new RollbackCheck(api, nodes.membership().dbPrefix());
         }
 
         @Override
@@ -275,7 +270,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         @Override
         public ServiceRangeReconciler.Cluster cluster() {
             var pods = new PodNameLookup(
-                    api, self.nodeName(), timing::now, task -> Threads.start("fastdp-pod-names", task));
+                    api, nodes.self().nodeName(), timing::now, task -> Threads.start("fastdp-pod-names", task));
             return new ServiceRangeReconciler.Cluster(exposed, pods::nameOf);
         }
 
@@ -291,7 +286,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
 
         @Override
         public ExternalCheck runtimeCheck(Path root) {
-            return new KubeletReportCheck(new PodNetworkStatus(api, self.nodeName()), root, cni, timing);
+            return new KubeletReportCheck(new PodNetworkStatus(api, nodes.self().nodeName()), root, cni, timing);
         }
 
         @Override
@@ -302,7 +297,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
                 Threads.start("fastdp-next", () -> recordPermission(rollback));
             }
             return new FeatureContext.Platform(
-                    List.of(api, watch, self),
+                    List.of(api, watch, nodes.self()),
                     services::contains,
                     enforces
                             ? Optional.empty()
@@ -324,40 +319,35 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
 
         @Override
         public Closeable start(AgentControl agent, Consumer<String> fail) {
-            LocalAgentAdapter adapter = new LocalAgentAdapter(agent, membership, fail);
-            // An agent that restarts in this process did not ask for the other nodes, so their list is outdated.
-            boolean isRestart = ours.getAndSet(adapter) != null;
+            LocalAgentAdapter adapter = new LocalAgentAdapter(agent, nodes.membership(), fail);
             ClusterWatch watch = Objects.requireNonNullElseGet(watched.getAndSet(null), () -> new ClusterWatch(api));
             services.watch(watch);
             Runnable exposeTask = new BridgeAddressTask(
-                    agent, adapter, exposed, onNetwork, Optional.of(api), self.nodeName(), timing);
-            Closeable nodes = new NodeFollower(api, timing, ownAddresses, self)
-                    .start(adapter, watch, isRestart ? Optional.empty() : targets);
+                    agent,
+                    adapter,
+                    exposed,
+                    onNetwork,
+                    Optional.of(api),
+                    nodes.self().nodeName(),
+                    timing);
+            Closeable following = nodes.start(adapter, watch);
             Thread expose = Threads.start("fastdp-expose", exposeTask);
             return () -> {
                 expose.interrupt();
-                nodes.close();
+                following.close();
             };
         }
 
         @Override
         public Optional<Problem> whyNotReady(RouterReport router, Optional<AllocatorStatus> ipam) {
-            LocalAgentAdapter started = ours.get();
-            boolean isExposed = started != null && started.hasNetwork();
             return NodeReadiness.problem(
-                    router, ipam, isExposed, !problems(router).isEmpty());
+                    router, ipam, nodes.hasNetwork(), !problems(router).isEmpty());
         }
 
         @Override
         public List<Problem> problems(RouterReport router) {
-            return unusableAddresses(ours.get(), router);
+            return nodes.problems(router);
         }
-    }
-
-    static List<Problem> unusableAddresses(@Nullable LocalAgentAdapter agent, RouterReport router) {
-        return agent == null
-                ? List.of()
-                : Problem.all(ProblemCode.NODE_ADDRESS_UNUSABLE, agent.describeUnusable(router.peers()));
     }
 
     private void recordPermission(RollbackCheck rollback) {
@@ -411,11 +401,9 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
 
     /** The system's clocks. */
     static final class SystemTiming implements Timing {
-        private final Random random = new Random();
-
         @Override
         public Duration now() {
-            return Duration.ofNanos(System.nanoTime());
+            return MonotonicTime.now();
         }
 
         @Override
@@ -430,7 +418,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
 
         @Override
         public double random() {
-            return random.nextDouble();
+            return ThreadLocalRandom.current().nextDouble();
         }
     }
 }

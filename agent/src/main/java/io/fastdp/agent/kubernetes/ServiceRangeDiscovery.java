@@ -3,6 +3,7 @@ package io.fastdp.agent.kubernetes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.agent.kubernetes.KubernetesClusterClient.Query;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.addressing.ServiceRanges;
@@ -58,11 +59,6 @@ public final class ServiceRangeDiscovery {
 
     private Consumer<ServiceRanges> listener = ranges -> {};
 
-    /** Lists the CIDRs of the ServiceCIDR objects; empty if the cluster is too old to have such objects. */
-    public interface Source {
-        Optional<List<String>> serviceCidrs() throws IOException;
-    }
-
     /** @param serviceHost the value of {@code KUBERNETES_SERVICE_HOST} */
     public ServiceRangeDiscovery(LaunchConfig.Ipam ipam, String dbPrefix, String serviceHost) {
         this.ipam = ipam;
@@ -85,11 +81,12 @@ public final class ServiceRangeDiscovery {
     /**
      * Reads the ranges from the cluster, or uses the fallback.
      *
+     * @param serviceCidrs see {@link KubernetesClusterClient#serviceCidrs}
      * @param kubeadm the CIDRs of kubeadm's {@code serviceSubnet}
      */
-    public synchronized void read(Source cluster, List<String> kubeadm) throws IOException {
+    public synchronized void read(Query<Optional<List<String>>> serviceCidrs, List<String> kubeadm) throws IOException {
         try {
-            Optional<List<String>> listed = cluster.serviceCidrs();
+            Optional<List<String>> listed = serviceCidrs.ask();
             if (listed.isEmpty()) {
                 // kubeadm's configuration is also empty if it could not be read.
                 learn(kubeadm.isEmpty() ? saved : parse(kubeadm), "Kubernetes lists them only since 1.33");
@@ -160,7 +157,7 @@ public final class ServiceRangeDiscovery {
     /** The Service {@code kubernetes} has the first address of its range, so the range starts just before it. */
     static IpPrefix assumedRange(InetAddress first) {
         int zeros = InetAddresses.toBigInteger(first).subtract(BigInteger.ONE).getLowestSetBit();
-        int hostBits = Math.max(0, Math.min(zeros, MAX_ASSUMED_BITS));
+        int hostBits = Math.clamp(zeros, 0, MAX_ASSUMED_BITS);
         return new IpPrefix(first, IpPrefix.host(first).length() - hostBits).subnet();
     }
 

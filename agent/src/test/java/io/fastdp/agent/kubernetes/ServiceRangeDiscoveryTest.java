@@ -3,7 +3,7 @@ package io.fastdp.agent.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.kubernetes.ServiceRangeDiscovery.Source;
+import io.fastdp.agent.kubernetes.KubernetesClusterClient.Query;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
@@ -28,8 +28,8 @@ class ServiceRangeDiscoveryTest {
             Optional.empty(),
             Optional.empty(),
             IsolatedSubnets.NONE);
-    private static final Source TOO_OLD = Optional::empty;
-    private static final Source FORBIDDEN = () -> {
+    private static final Query<Optional<List<String>>> TOO_OLD = Optional::empty;
+    private static final Query<Optional<List<String>>> FORBIDDEN = () -> {
         throw ApiException.refused("list servicecidrs", 403, "forbidden", Optional.empty());
     };
 
@@ -103,12 +103,13 @@ class ServiceRangeDiscoveryTest {
                 .hasToString(range);
     }
 
-    private static Source listing(String... cidrs) {
+    private static Query<Optional<List<String>>> listing(String... cidrs) {
         return () -> Optional.of(List.of(cidrs));
     }
 
     /** Returns the ranges with which an agent would start. */
-    private String start(String serviceHost, Source cluster, String... kubeadm) throws IOException {
+    private String start(String serviceHost, Query<Optional<List<String>>> cluster, String... kubeadm)
+            throws IOException {
         ServiceRangeDiscovery discovery = new ServiceRangeDiscovery(IPAM, directory + "/", serviceHost);
         discovery.read(cluster, List.of(kubeadm));
         AtomicReference<String> routed = new AtomicReference<>("");

@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.kubernetes;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.launch.KubeadmNetwork;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
+import io.fastdp.agent.kubernetes.KubernetesClusterClient.Query;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.feature.flag.FlagException;
 import io.fastdp.kubernetes.api.ApiException;
@@ -20,10 +21,6 @@ import java.util.function.Consumer;
  * @param log receives what could not be checked
  */
 record SecondaryClusterCheck(LaunchConfig.Ipam ipam, Consumer<String> log) {
-    private interface Query<T> {
-        T ask() throws IOException;
-    }
-
     /** Checks what is known without a further request to the API server. */
     void checkKnown(KubeadmNetwork kubeadm, List<IpPrefix> statedServices, String serviceHost) throws FlagException {
         requireDisjoint("kubeadm's podSubnet", kubeadm.pods());

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
+import io.fastdp.agent.kubernetes.KubernetesClusterClient.Query;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.config.Ipv6Range;
@@ -28,11 +29,6 @@ import java.util.stream.Stream;
  */
 public record KubeadmNetwork(List<String> pods, List<String> services) {
 
-    /** Fetches the cluster's {@code ClusterConfiguration}. */
-    public interface Source {
-        Optional<String> configuration() throws IOException;
-    }
-
     /** Parses a {@code ClusterConfiguration} or the cache file. */
     static KubeadmNetwork of(String configuration) {
         return new KubeadmNetwork(networks(configuration, "podSubnet"), networks(configuration, "serviceSubnet"));
@@ -57,13 +53,14 @@ public record KubeadmNetwork(List<String> pods, List<String> services) {
     }
 
     /** Reads the subnets from the cluster. If the API server fails, logs the error and uses the cache file. */
-    public static KubeadmNetwork read(Source cluster, String dbPrefix, Consumer<String> log) throws IOException {
+    public static KubeadmNetwork read(Query<Optional<String>> configuration, String dbPrefix, Consumer<String> log)
+            throws IOException {
         StateFile cache = new StateFile(AgentFile.KUBEADM_NETWORK.path(dbPrefix));
         KubeadmNetwork cached = of(cache.read()
                 .map(content -> new String(content, StandardCharsets.UTF_8))
                 .orElse(""));
         try {
-            KubeadmNetwork found = of(cluster.configuration().orElse(""));
+            KubeadmNetwork found = of(configuration.ask().orElse(""));
             if (!found.equals(cached) && (found.hasIpv6() || cached.hasIpv6())) {
                 cache.write(found.toString().getBytes(StandardCharsets.UTF_8));
             }
