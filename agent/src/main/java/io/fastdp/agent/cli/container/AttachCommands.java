@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.container;
 
+import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
@@ -31,6 +32,8 @@ import java.util.Optional;
  * the network, or remove its addresses and release them to the allocator. Used once.
  */
 public final class AttachCommands {
+    private static final Splitter WORDS = Splitter.onPattern("\\s").omitEmptyStrings();
+
     private final FeatureCommands.Context context;
     private final AgentClient agent;
     private final IpamApiClient addresses;
@@ -71,10 +74,9 @@ public final class AttachCommands {
         return guarded(() -> {
             HttpReply exposed = new AttachTarget.Host(!read.has(Option.WITHOUT_MASQUERADE), read.has(Option.HOST_ONLY))
                     .attach(agent, wanted(read.words()), addresses.timeout(limit));
-            if (exposed.isSuccess() && read.option(Option.EXPOSED_NAME).isPresent()) {
-                registerName(
-                        exposed.body().lines().toList(),
-                        read.option(Option.EXPOSED_NAME).get());
+            if (exposed.isSuccess()) {
+                read.option(Option.EXPOSED_NAME)
+                        .ifPresent(name -> registerName(exposed.body().lines().toList(), name));
             }
             return answers.printIpam(exposed);
         });
@@ -149,12 +151,9 @@ public final class AttachCommands {
     /** The target's addresses in a subnet, by default in the default subnet. */
     private List<Cidr> allocatedIn(AttachTarget target, Optional<Cidr> subnet) throws IOException {
         HttpReply reply = addresses.lookup(target.identifier(), subnet);
-        List<Cidr> held = new ArrayList<>();
-        for (String text : reply.isSuccess() ? reply.body().strip().split("\\s+") : new String[0]) {
-            if (!text.isEmpty()) {
-                held.add(Cidr.parse(text));
-            }
-        }
+        List<Cidr> held = reply.isSuccess()
+                ? WORDS.splitToStream(reply.body().strip()).map(Cidr::parse).toList()
+                : List.of();
         if (held.isEmpty()) {
             throw new IllegalArgumentException(target.identifier() + " has no address in "
                     + subnet.map(Cidr::toString).orElse("the default subnet"));
@@ -183,7 +182,7 @@ public final class AttachCommands {
         Optional<String> holder = allocations.flatMap(held -> held.holderOf(address.address()));
         if (!detached.isSuccess() || holder.isEmpty()) {
             if (detached.isSuccess() && detached.body().isBlank()) {
-                console.err().println("fastdp: " + address + " is not on " + target);
+                console.note(address + " is not on " + target);
             }
             return answers.print(detached);
         }
@@ -211,11 +210,9 @@ public final class AttachCommands {
     private int guarded(Work work) throws UsageException, IOException {
         try {
             int status = work.run();
-            directory
-                    .docker()
-                    .failure()
-                    .filter(any -> status != Console.OK)
-                    .ifPresent(why -> console.err().println("fastdp: " + why));
+            if (status != Console.OK) {
+                directory.docker().failure().ifPresent(console::note);
+            }
             return status;
         } catch (IllegalArgumentException e) {
             return console.failed(String.valueOf(e.getMessage()));

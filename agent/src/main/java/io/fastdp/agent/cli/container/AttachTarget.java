@@ -100,7 +100,7 @@ sealed interface AttachTarget {
          */
         static AttachTarget of(Arguments read, ContainerDirectory directory) throws UsageException, IOException {
             List<String> words = read.words();
-            String last = words.isEmpty() ? "" : words.get(words.size() - 1);
+            String last = words.isEmpty() ? "" : words.getLast();
             if (last.isEmpty() || (words.size() == 1 && isAddress(last))) {
                 throw read.misuse();
             }
@@ -112,7 +112,7 @@ sealed interface AttachTarget {
                     interfaceName,
                     id.or(found::id),
                     !read.has(Option.NO_MULTICAST_ROUTE),
-                    found.identifier(interfaceName).filter(any -> id.isEmpty()));
+                    id.isEmpty() ? found.identifier(interfaceName) : Optional.empty());
         }
 
         private static boolean isAddress(String text) {

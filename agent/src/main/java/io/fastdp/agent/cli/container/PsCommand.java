@@ -67,10 +67,7 @@ public final class PsCommand {
             status = console.failed("cannot read MAC addresses: " + e.getMessage());
         }
         print(read, rows(allocations, ports));
-        directory
-                .docker()
-                .failure()
-                .ifPresent(why -> console.err().println("fastdp: ids and names may be missing: " + why));
+        directory.docker().failure().ifPresent(why -> console.note("ids and names may be missing: " + why));
         return status;
     }
 
@@ -88,11 +85,9 @@ public final class PsCommand {
                 read.words().stream().flatMap(word -> find(word, all)).collect(Collectors.toSet());
         for (Row row : rows) {
             if (isSelected(row.key(), read.words()) || named.contains(row.local())) {
-                console.out()
-                        .println((read.has(Option.NAMES)
-                                        ? directory.name(row.local())
-                                        : LogMessageFormatter.singleLine(id(row)))
-                                + " " + row.rest());
+                String first =
+                        read.has(Option.NAMES) ? directory.name(row.local()) : LogMessageFormatter.singleLine(id(row));
+                console.out().println(first + " " + row.rest());
             }
         }
     }

@@ -38,7 +38,10 @@ public record DatapathCommand(NetlinkKernel kernel, Console console) {
             throws UsageException, IOException {
         DatapathSubcommands datapaths = new DatapathSubcommands(odp, tunnels, console);
         return switch (action) {
-            case "list" -> datapaths.list(words(rest, 0, 0));
+            case "list" -> {
+                Command.DATAPATH.requireNoArguments(rest);
+                yield datapaths.list();
+            }
             case "show" -> datapaths.show(words(rest, 0, 1));
             case "add" -> datapaths.add(words(rest, 1, 1).get(0));
             case "delete" -> datapaths.delete(words(rest, 1, 1).get(0));

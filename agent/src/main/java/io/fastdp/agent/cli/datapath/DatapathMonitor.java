@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.datapath;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.feature.cli.Console;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.odp.Datapath;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,8 +32,6 @@ import java.util.Optional;
  */
 final class DatapathMonitor {
     private static final Duration TICK = Duration.ofMillis(500);
-    private static final Duration NO_WAIT = Duration.ZERO;
-    private static final List<Integer> NO_RECEIVER = List.of(0);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
     private final NetlinkKernel kernel;
@@ -58,7 +56,7 @@ final class DatapathMonitor {
                 watch(events, datapath, upcalls);
             } finally {
                 if (upcalls.isPresent()) {
-                    receivers(datapath, NO_RECEIVER);
+                    receivers(datapath, VportSubcommands.NO_RECEIVER);
                     upcalls.get().close();
                 }
             }
@@ -83,7 +81,7 @@ final class DatapathMonitor {
                 print(describe(event));
             }
             if (upcalls.isPresent()) {
-                upcalls.get().receive(NO_WAIT).forEach(this::upcall);
+                upcalls.get().receive(Duration.ZERO).forEach(this::upcall);
             }
             Optional<Datapath> now = odp.datapaths().get(datapath.index());
             if (now.isPresent()) {
@@ -150,7 +148,7 @@ final class DatapathMonitor {
     }
 
     private String format(Flow flow) {
-        return text.at(Duration.ofNanos(System.nanoTime())).format(flow);
+        return text.at(MonotonicTime.now()).format(flow);
     }
 
     private void upcall(Upcall upcall) {
@@ -159,9 +157,8 @@ final class DatapathMonitor {
     }
 
     private void print(String line) {
-        String time = LocalTime.now(ZoneId.systemDefault())
-                .truncatedTo(ChronoUnit.MILLIS)
-                .format(TIME);
+        String time = LocalTime.now(ZoneId.systemDefault()).format(TIME);
+
         console.out().println(time + " " + line);
         console.out().flush();
     }

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** {@code fastdp datapath list|show|add|delete}: manages the kernel's openvswitch datapaths. Not thread-safe. */
 record DatapathSubcommands(OdpClient odp, TunnelVports tunnels, Console console) {
-    int list(List<String> none) throws IOException {
+    int list() throws IOException {
         odp.datapaths().list().forEach(datapath -> console.out().println(datapath.name()));
         return Console.OK;
     }
@@ -54,11 +54,8 @@ record DatapathSubcommands(OdpClient odp, TunnelVports tunnels, Console console)
     }
 
     static Map<VportNumber, String> portNames(OdpClient odp, Datapath datapath) throws IOException {
-        Map<VportNumber, String> names = new TreeMap<>(java.util.Comparator.comparingInt(VportNumber::value));
-        for (Vport vport : odp.vports().list(datapath.index())) {
-            names.put(vport.number(), vport.name());
-        }
-        return names;
+        return odp.vports().list(datapath.index()).stream()
+                .collect(Collectors.toMap(Vport::number, Vport::name, (first, last) -> last));
     }
 
     /** Prints a datapath in the format of {@code ovs-dpctl show}. */

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.datapath;
 
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.feature.cli.Arguments;
 import io.fastdp.feature.cli.Command;
 import io.fastdp.feature.cli.Console;
@@ -15,7 +16,6 @@ import io.fastdp.odp.FlowTextException;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.Ufid;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -106,7 +106,7 @@ record FlowSubcommands(OdpClient odp, Console console) {
     private FlowText text(Datapath datapath, boolean verbose) throws IOException {
         return (verbose ? FlowText.verbose() : FlowText.brief())
                 .withPortNames(DatapathSubcommands.portNames(odp, datapath))
-                .at(Duration.ofNanos(System.nanoTime()));
+                .at(MonotonicTime.now());
     }
 
     private static void throwIfFailed(String operation, String match, List<FlowFailure> failures) throws IOException {

@@ -16,7 +16,7 @@ import java.util.List;
 /** {@code fastdp datapath vport list|add|delete}: manages the vports of an openvswitch datapath. Not thread-safe. */
 record VportSubcommands(OdpClient odp, TunnelVports tunnels, Console console) {
     /** Port id 0: misses are dropped. */
-    private static final List<Integer> NO_RECEIVER = List.of(0);
+    static final List<Integer> NO_RECEIVER = List.of(0);
 
     int run(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.DATAPATH.parse("vport", arguments);

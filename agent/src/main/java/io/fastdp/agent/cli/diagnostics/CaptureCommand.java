@@ -49,8 +49,7 @@ public record CaptureCommand(AgentClient agent, ContainerDirectoryFactory names,
             throw new UsageException(Command.CAPTURE.usage());
         }
         Limits limits = new Limits(
-                ResponseTimeout.parseDuration(Option.TIME, Optional.of(options.value(Option.TIME)))
-                        .orElseThrow(),
+                ResponseTimeout.parseDuration(Option.TIME, options.value(Option.TIME)),
                 number(options, Option.PACKETS),
                 number(options, Option.SIZE) * MEGABYTE);
         Optional<String> node = options.option(Option.CAPTURE_NODE);
@@ -71,13 +70,12 @@ public record CaptureCommand(AgentClient agent, ContainerDirectoryFactory names,
                 ends.port(),
                 Capture.FULL_SNAP_LENGTH)) {
             if (capture.isOfService()) {
-                console.err()
-                        .println(
-                                "fastdp: " + ends.names().get(1)
-                                        + " is a Service, so packets are recorded only until they are translated; give its pod to see the rest");
+                console.note(
+                        ends.names().get(1)
+                                + " is a Service, so packets are recorded only until they are translated; give its pod to see the rest");
             }
             return write(options.option(Option.CAPTURE_FILE), out -> {
-                console.err().println("fastdp: capturing; press Ctrl-C to stop");
+                console.note("capturing; press Ctrl-C to stop");
                 return untilStopped(capture, out, limits);
             });
         }
@@ -94,9 +92,7 @@ public record CaptureCommand(AgentClient agent, ContainerDirectoryFactory names,
     /** Has the agent of another node run the capture. */
     private int captureRemotely(String node, ConnectionArguments ends, Limits limits, Optional<String> named)
             throws IOException {
-        console.err()
-                .println("fastdp: " + node + " is capturing for up to "
-                        + limits.time().toSeconds() + " s");
+        console.note(node + " is capturing for up to " + limits.time().toSeconds() + " s");
         RpcReply<CaptureRpcHandler.Response> reply = request(node, ends, limits);
         ConnectionArguments addresses = reply.refusal().isPresent() ? resolved(ends) : ends;
         if (!addresses.equals(ends)) {
@@ -163,10 +159,9 @@ public record CaptureCommand(AgentClient agent, ContainerDirectoryFactory names,
     }
 
     private void printSummary(Summary summary, OutputFile where) {
-        console.err()
-                .println("fastdp: " + summary.packets() + " packets in " + where + " (" + summary.end() + ")"
-                        + (summary.lost() == 0
-                                ? ""
-                                : "; " + summary.lost() + " more were dropped because they arrived too fast"));
+        console.note(summary.packets() + " packets in " + where + " (" + summary.end() + ")"
+                + (summary.lost() == 0
+                        ? ""
+                        : "; " + summary.lost() + " more were dropped because they arrived too fast"));
     }
 }

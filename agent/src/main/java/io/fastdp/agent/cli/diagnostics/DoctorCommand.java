@@ -71,7 +71,6 @@ import java.util.function.Consumer;
 
 /** {@code fastdp doctor}: diagnoses this node and the other nodes, and prints each fault with its fix. Stateless. */
 public record DoctorCommand(Map<String, String> environment, ListenAddress address, Console console, boolean terminal) {
-    private static final int INCONCLUSIVE = 2;
     private static final int MAX_FINDINGS_PER_NODE = 100;
     private static final String CLEAR = "\r\033[K";
 
@@ -97,7 +96,7 @@ public record DoctorCommand(Map<String, String> environment, ListenAddress addre
             }
         } catch (UsageException e) {
             console.err().println(e.getMessage());
-            return INCONCLUSIVE;
+            return Console.INCONCLUSIVE;
         }
         boolean json = options.has(Option.DOCTOR_JSON);
         Result result = diagnose(options, timeout);
@@ -115,7 +114,7 @@ public record DoctorCommand(Map<String, String> environment, ListenAddress addre
         if (!result.findings().isEmpty()) {
             return Console.FAILED;
         }
-        return result.coverage().isInconclusive() ? INCONCLUSIVE : Console.OK;
+        return result.coverage().isInconclusive() ? Console.INCONCLUSIVE : Console.OK;
     }
 
     private static DoctorTimeout timeout(Arguments options) throws UsageException {
@@ -308,17 +307,17 @@ public record DoctorCommand(Map<String, String> environment, ListenAddress addre
         StringBuilder text = new StringBuilder()
                 .append(finding.severity().name().toLowerCase(Locale.ROOT))
                 .append(": ")
-                .append(nodes(shared)
-                        .filter(any -> !finding.isAboutPeer())
-                        .map(names -> names + ": ")
-                        .orElse(""))
+                .append(
+                        finding.isAboutPeer()
+                                ? ""
+                                : nodes(shared).map(names -> names + ": ").orElse(""))
                 .append(finding.what());
         finding.since().ifPresent(since -> text.append(", since ").append(time(since, now)));
         text.append(". To do: ").append(finding.toDo());
         finding.evidence().forEach(line -> text.append("\n    ").append(line));
-        nodes(shared)
-                .filter(any -> finding.isAboutPeer())
-                .ifPresent(names -> text.append("\n    noticed by ").append(names));
+        if (finding.isAboutPeer()) {
+            nodes(shared).ifPresent(names -> text.append("\n    noticed by ").append(names));
+        }
         if (!finding.repair().isEmpty()) {
             text.append(shared.here() ? "\n    --fix runs: " : "\n    'fastdp doctor --fix' runs there: ")
                     .append(String.join(" ", finding.repair()));

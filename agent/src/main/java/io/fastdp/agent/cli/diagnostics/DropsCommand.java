@@ -19,11 +19,9 @@ import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** {@code fastdp drops}: watches a container's real traffic, and prints why packets are dropped. Stateless. */
 public record DropsCommand(AgentClient agent, ContainerDirectoryFactory names, Console console) {
-    private static final int INCONCLUSIVE = 2;
     private static final Duration MAX_TIME = Duration.ofHours(1);
 
     public int run(List<String> arguments) {
@@ -33,9 +31,7 @@ public record DropsCommand(AgentClient agent, ContainerDirectoryFactory names, C
             if (connection.names().isEmpty() || connection.names().size() > 2) {
                 throw new UsageException(Command.DROPS.usage());
             }
-            Duration time = ResponseTimeout.parseDuration(
-                            Option.DROPS_TIME, Optional.of(options.value(Option.DROPS_TIME)))
-                    .orElseThrow();
+            Duration time = ResponseTimeout.parseDuration(Option.DROPS_TIME, options.value(Option.DROPS_TIME));
             if (time.compareTo(MAX_TIME) > 0) {
                 throw new UsageException("fastdp: " + Option.DROPS_TIME + " must be at most 1h");
             }
@@ -50,7 +46,7 @@ public record DropsCommand(AgentClient agent, ContainerDirectoryFactory names, C
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return INCONCLUSIVE;
+        return Console.INCONCLUSIVE;
     }
 
     private int watch(ConnectionArguments connection, Duration time, Arguments options)
@@ -63,11 +59,13 @@ public record DropsCommand(AgentClient agent, ContainerDirectoryFactory names, C
                             kernel, new PeerRpcClient(agent), ends, connection.protocol(), connection.port())
                     .run(
                             time,
-                            () -> console.err().println("fastdp: watching for " + options.value(Option.DROPS_TIME)),
+                            () -> console.note("watching for " + options.value(Option.DROPS_TIME)),
                             stop::isReceived);
             DropFormatter page = new DropFormatter(report, ends.names());
             console.out().println(options.has(Option.JSON) ? page.json() : String.join("\n", page.lines()));
-            return !report.drops().isEmpty() ? Console.FAILED : report.isConclusive() ? Console.OK : INCONCLUSIVE;
+            return !report.drops().isEmpty()
+                    ? Console.FAILED
+                    : report.isConclusive() ? Console.OK : Console.INCONCLUSIVE;
         }
     }
 }

@@ -51,7 +51,7 @@ public final class EventsCommand {
         EventFile file = EventFile.of(files.prefix(options.option(Option.DB_PREFIX)));
         try {
             long last = print(file, -1, from, options.has(Option.EVENTS_JSON));
-            livenessProblem(file).ifPresent(line -> console.err().println("fastdp: " + line));
+            livenessProblem(file).ifPresent(console::note);
             while (options.has(Option.FOLLOW) && !console.out().checkError()) {
                 Thread.sleep(POLL_MILLIS);
                 last = print(file, last, from, options.has(Option.EVENTS_JSON));

@@ -32,11 +32,10 @@ record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Duration 
      * @return the exit status, which is a failure unless all bundles were downloaded
      */
     int fetch(List<String> nodes, Function<String, String> files) throws IOException {
-        console.err()
-                .println("fastdp: collecting "
-                        + (nodes.isEmpty() ? "the bundles of the other nodes" : "the bundle of " + nodes.get(0))
-                        + ", which takes up to "
-                        + BundleRpcHandler.effective(timeout).toSeconds() + " s");
+        console.note("collecting "
+                + (nodes.isEmpty() ? "the bundles of the other nodes" : "the bundle of " + nodes.get(0))
+                + ", which takes up to "
+                + BundleRpcHandler.effective(timeout).toSeconds() + " s");
         int status = Console.OK;
         Request create = Request.create(anonymous, timeout);
         for (RpcReply<Response> first : others.request(BundleRpcHandler.KIND, create, nodes, CREATE_TIMEOUT)) {
@@ -56,7 +55,7 @@ record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Duration 
     private RpcReply<Response> awaitCreation(RpcReply<Response> first) throws IOException {
         RpcReply<Response> reply = first;
         while (reply.refusal().isEmpty() && reply.answer().size().isEmpty()) {
-            console.err().println("fastdp: " + first.node() + " is still creating its bundle");
+            console.note(first.node() + " is still creating its bundle");
             pause();
             reply = others.requestOne(
                     BundleRpcHandler.KIND, Request.await(first.answer()), first.peer(), CREATE_TIMEOUT);

@@ -26,8 +26,6 @@ import java.util.List;
  * Stateless.
  */
 public record TraceCommand(AgentClient agent, ContainerDirectoryFactory names, Console console) {
-    private static final int INCONCLUSIVE = 2;
-
     public int run(List<String> arguments) {
         try {
             Arguments options = Command.TRACE.parse(arguments);
@@ -48,7 +46,7 @@ public record TraceCommand(AgentClient agent, ContainerDirectoryFactory names, C
             TraceFormatter page = new TraceFormatter(trace);
             console.out().print(options.has(Option.JSON) ? page.json() + "\n" : page.text());
             return trace.outcome() == Trace.Outcome.LEFT
-                    ? INCONCLUSIVE
+                    ? Console.INCONCLUSIVE
                     : trace.connects() ? Console.OK : Console.FAILED;
         } catch (UsageException e) {
             console.err().println(e.getMessage());
@@ -58,7 +56,7 @@ public record TraceCommand(AgentClient agent, ContainerDirectoryFactory names, C
             }
             console.failed(String.valueOf(e.getMessage()));
         }
-        return INCONCLUSIVE;
+        return Console.INCONCLUSIVE;
     }
 
     /** There was no probe, so standard output has no JSON to print. */

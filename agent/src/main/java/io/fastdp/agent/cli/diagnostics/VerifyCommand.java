@@ -54,7 +54,6 @@ import java.util.stream.Collectors;
  * each node in place of a container, and removes it afterwards. An instance runs once.
  */
 public final class VerifyCommand {
-    private static final int INCONCLUSIVE = 2;
     private static final int MAX_NODES = 200;
     private static final int MAX_THROUGHPUT_TESTS = 3;
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
@@ -91,7 +90,7 @@ public final class VerifyCommand {
             }
         } catch (UsageException e) {
             console.err().println(e.getMessage());
-            return INCONCLUSIVE;
+            return Console.INCONCLUSIVE;
         }
         Thread onSignal = new Thread(this::removeEndpoints, "fastdp-verify-end");
         Runtime.getRuntime().addShutdownHook(onSignal);
@@ -99,11 +98,11 @@ public final class VerifyCommand {
             return test(json, tests);
         } catch (IOException e) {
             console.failed(LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
-            return INCONCLUSIVE;
+            return Console.INCONCLUSIVE;
         } catch (JsonFieldException e) {
             console.failed("cannot parse a node's response: "
                     + LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
-            return INCONCLUSIVE;
+            return Console.INCONCLUSIVE;
         } finally {
             progress("removing the endpoints");
             removeEndpoints();
@@ -118,7 +117,7 @@ public final class VerifyCommand {
         if (started.size() < 2) {
             untested.forEach(line -> console.err().println("not tested: " + line));
             console.failed("at least two nodes are needed for the test");
-            return INCONCLUSIVE;
+            return Console.INCONCLUSIVE;
         }
         awaitDirectRouting(started, false);
         ReachabilityMatrix table = new ReachabilityMatrix(testPairs(started, Endpoint::ipv4));
@@ -134,9 +133,7 @@ public final class VerifyCommand {
         Optional<ReachabilityMatrix> ipv6Table = withIpv6.size() < 2
                 ? Optional.empty()
                 : Optional.of(new ReachabilityMatrix(testPairs(withIpv6, Endpoint::ipv6)));
-        ipv6Table.ifPresent(it -> it.faults().stream()
-                .filter(fault -> !table.faults().contains(fault))
-                .forEach(fault -> faults.add("over IPv6, " + fault)));
+        ipv6Table.ifPresent(it -> faults.addAll(faultsOfIpv6Only(it, table)));
         List<VerifyExtension.Result> features = testFeatures(
                 tests,
                 new VerifyExtension.Run(
@@ -149,13 +146,13 @@ public final class VerifyCommand {
         progress("measuring throughput");
         List<Throughput> throughputs = measureThroughput(started);
         progress("testing external destinations");
-        List<String> outside = new ArrayList<>(testOutside(started, faults));
+        String external = testOutside(started, faults);
+        List<String> outside = new ArrayList<>(List.of(loss.line()));
+        features.forEach(result -> outside.addAll(result.lines()));
         if (!withDirectRouting(started).isEmpty()) {
-            outside.add(0, testTunnels(started, withIpv6, faults));
+            outside.add(testTunnels(started, withIpv6, faults));
         }
-        outside.addAll(
-                0, features.stream().flatMap(result -> result.lines().stream()).toList());
-        outside.add(0, loss.line());
+        outside.add(external);
         progress("");
         if (json) {
             Optional<List<ReachabilityMatrix.Pair>> paths6 = ipv6Table.map(ReachabilityMatrix::allPairs);
@@ -168,7 +165,15 @@ public final class VerifyCommand {
             showVerdict(table, faults, lacksNodes);
             showDetails(table, ipv6Table, throughputs, outside);
         }
-        return !faults.isEmpty() ? Console.FAILED : untested.isEmpty() ? Console.OK : INCONCLUSIVE;
+        return !faults.isEmpty() ? Console.FAILED : untested.isEmpty() ? Console.OK : Console.INCONCLUSIVE;
+    }
+
+    private static List<String> faultsOfIpv6Only(ReachabilityMatrix ipv6, ReachabilityMatrix ipv4) {
+        List<String> known = ipv4.faults();
+        return ipv6.faults().stream()
+                .filter(fault -> !known.contains(fault))
+                .map("over IPv6, "::concat)
+                .toList();
     }
 
     private List<Node> createEndpoints() throws IOException {
@@ -261,13 +266,10 @@ public final class VerifyCommand {
             return "Direct routing: no pair of nodes uses it ('fastdp status connections' says why)";
         }
         var _ = successful(request(VerifyRpc.TUNNEL, "", withDirectRouting(started)));
-        List<String> found = new ArrayList<>(new ReachabilityMatrix(testPairs(started, Endpoint::ipv4)).faults());
+        ReachabilityMatrix table = new ReachabilityMatrix(testPairs(started, Endpoint::ipv4));
+        List<String> found = new ArrayList<>(table.faults());
         if (directPaths.stream().anyMatch(path -> path.ipVersion() == 6)) {
-            List<String> ofIpv4 = List.copyOf(found);
-            new ReachabilityMatrix(testPairs(withIpv6, Endpoint::ipv6))
-                    .faults().stream()
-                            .filter(fault -> !ofIpv4.contains(fault))
-                            .forEach(fault -> found.add("over IPv6, " + fault));
+            found.addAll(faultsOfIpv6Only(new ReachabilityMatrix(testPairs(withIpv6, Endpoint::ipv6)), table));
         }
         boolean work = found.isEmpty();
         found.removeAll(faults);
@@ -336,7 +338,7 @@ public final class VerifyCommand {
     /** Measures a few pairs, one at a time because each test saturates the link. Returns the slowest first. */
     private List<Throughput> measureThroughput(List<Node> started) throws IOException {
         List<Throughput> throughputs = new ArrayList<>();
-        int step = (started.size() + MAX_THROUGHPUT_TESTS - 1) / MAX_THROUGHPUT_TESTS;
+        int step = Math.ceilDiv(started.size(), MAX_THROUGHPUT_TESTS);
         for (int from = 0; from < started.size() && throughputs.size() < MAX_THROUGHPUT_TESTS; from += step) {
             Node to = started.get((from + 1) % started.size());
             String sender = started.get(from).peer();
@@ -351,9 +353,9 @@ public final class VerifyCommand {
     }
 
     /** Tests destinations outside the pod network. Adds the failures to {@code faults} and returns a summary. */
-    private List<String> testOutside(List<Node> started, List<String> faults) throws IOException {
+    private String testOutside(List<Node> started, List<String> faults) throws IOException {
         if (started.stream().allMatch(node -> node.endpoint().secondary())) {
-            return List.of("Outside: does not apply, because a secondary network leads to no host or Service");
+            return "Outside: does not apply, because a secondary network leads to no host or Service";
         }
         List<String> exposed = started.stream()
                 .filter(node -> node.endpoint().exposed())
@@ -367,15 +369,16 @@ public final class VerifyCommand {
             for (VerifyRpc.Attempt attempt : reply.answer().ways()) {
                 String failure = attempt.failure();
                 tried++;
-                reached += failure.isEmpty() ? 1 : 0;
-                if (!failure.isEmpty()) {
+                if (failure.isEmpty()) {
+                    reached++;
+                } else {
                     faults.add("pods on " + reply.node() + " cannot reach " + attempt.name() + ": " + failure);
                 }
             }
         }
         return tried == 0
-                ? List.of("Outside: not tested, because no bridge has an address ('fastdp expose' assigns one)")
-                : List.of("Outside: " + reached + " of " + tried + " addresses reached");
+                ? "Outside: not tested, because no bridge has an address ('fastdp expose' assigns one)"
+                : "Outside: " + reached + " of " + tried + " addresses reached";
     }
 
     private void showVerdict(ReachabilityMatrix table, List<String> faults, boolean lacksNodes) {

@@ -2,7 +2,6 @@ package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.launch.SettingWarning;
 import io.fastdp.controller.config.LaunchConfig;
-import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.feature.cli.Option;
 import io.fastdp.feature.flag.FlagException;
 import java.io.IOException;
@@ -61,19 +60,19 @@ record InstallPlan(ServiceConfig config, List<InstallCheckResult> notices) {
     /** Returns the installed configuration, or the initial one on a new host; empty if it cannot be read. */
     private static Optional<ServiceConfig> present(InstallHost host, List<InstallCheckResult> notices)
             throws IOException {
-        Optional<EnvironmentFile> file;
+        ServiceConfig installed;
         try {
-            file = EnvironmentFile.read(host.path(ServiceConfig.FILE));
+            installed = ServiceConfig.of(host);
         } catch (AccessDeniedException e) {
             notices.add(InstallCheckResult.note(
                     ServiceConfig.FILE + " cannot be read, so its settings are ignored", "run as root"));
             return Optional.empty();
         }
-        Optional<String> error = file.flatMap(content -> content.firstError(ServiceConfig.FILE));
+        Optional<String> error = installed.file().firstError(ServiceConfig.FILE);
         if (error.isPresent()) {
             throw new IOException(error.get());
         }
-        return Optional.of(file.map(ServiceConfig::new).orElse(ServiceConfig.INITIAL));
+        return Optional.of(installed);
     }
 
     /** Returns this plan with other notices before its own. */

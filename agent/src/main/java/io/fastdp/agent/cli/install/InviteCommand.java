@@ -91,8 +91,7 @@ public record InviteCommand(Map<String, String> environment, Console console) {
         try {
             new IpamApiClient(agent, console).awaitRing(Optional.of(ELECTION_TIMEOUT));
         } catch (AgentTimeoutException e) {
-            console.err()
-                    .println("fastdp: the initial nodes have not divided the range yet, so add one host at a time");
+            console.note("the initial nodes have not divided the range yet, so add one host at a time");
         }
     }
 

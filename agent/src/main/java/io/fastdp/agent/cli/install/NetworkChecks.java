@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks before an installation that the host's network suits the agent: forwarding, free ports, the address range and the MTU. */
 record NetworkChecks(InstallHost host, ProcNetReader proc, LaunchConfig config) {
@@ -52,13 +51,12 @@ record NetworkChecks(InstallHost host, ProcNetReader proc, LaunchConfig config) 
         if (config.mesh().tunnelRange().isPresent() && !proc.devices().contains(DeviceNames.WIREGUARD)) {
             needed.add(ProcNetReader.Port.udp(config.mesh().wireGuardPort()));
         }
-        Stream.of(config.listeners().control(), config.listeners().status())
-                .flatMap(Optional::stream)
-                .forEach(address -> {
-                    if (address instanceof ListenAddress.Tcp tcp) {
-                        needed.add(ProcNetReader.Port.tcp(tcp.port()));
-                    }
-                });
+        for (Optional<ListenAddress> address :
+                List.of(config.listeners().control(), config.listeners().status())) {
+            if (address.orElse(null) instanceof ListenAddress.Tcp tcp) {
+                needed.add(ProcNetReader.Port.tcp(tcp.port()));
+            }
+        }
         return needed.stream()
                 .filter(proc::isBound)
                 .map(port -> InstallCheckResult.problem(

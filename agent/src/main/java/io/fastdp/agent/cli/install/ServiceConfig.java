@@ -251,9 +251,8 @@ record ServiceConfig(EnvironmentFile file) {
 
     /** Finds one flag's value. It skips invalid arguments, which must not prevent a repair or an uninstall. */
     static Optional<String> lastValue(List<String> arguments, LaunchFlag flag) {
-        return Optional.of(FlagParser.parseValid(arguments))
-                .filter(values -> values.isGiven(flag))
-                .map(values -> values.text(flag));
+        FlagValues values = FlagParser.parseValid(arguments);
+        return values.isGiven(flag) ? Optional.of(values.text(flag)) : Optional.empty();
     }
 
     private static boolean names(String argument, LaunchFlag flag) {

@@ -1,6 +1,10 @@
 package io.fastdp.agent.cli.invitation;
 
+import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.concurrent.Futures;
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
@@ -21,10 +25,13 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /** Runs the mesh's handshake with or without a password, and does not become a peer. */
 final class MemberProbe {
@@ -45,7 +52,31 @@ final class MemberProbe {
      */
     record Answer(Optional<Features> member, boolean greeted) {}
 
+    /** Probes the member at one address. */
+    interface Probe<T> {
+        T run(String address) throws IOException;
+    }
+
     private MemberProbe() {}
+
+    /**
+     * Probes all addresses at once, and returns the results in their order.
+     *
+     * @param failures receives each address whose probe has failed, with the reason
+     */
+    static <T> List<T> runAll(List<String> addresses, Probe<T> probe, List<String> failures) {
+        Map<String, FutureTask<T>> tasks = Maps.toMap(addresses, each -> new FutureTask<>(() -> probe.run(each)));
+        tasks.values().forEach(task -> Threads.start("fastdp-join", task));
+        List<T> results = new ArrayList<>();
+        tasks.forEach((address, task) -> {
+            try {
+                results.add(Uninterruptibles.getUninterruptibly(task));
+            } catch (ExecutionException e) {
+                failures.add(address + " (" + Futures.message(e) + ")");
+            }
+        });
+        return results;
+    }
 
     /**
      * Looks up a member's address.

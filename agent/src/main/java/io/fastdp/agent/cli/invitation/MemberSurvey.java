@@ -1,11 +1,7 @@
 package io.fastdp.agent.cli.invitation;
 
-import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.feature.NetworkFlags;
-import io.fastdp.base.concurrent.Futures;
-import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.feature.flag.LaunchFlag;
@@ -20,8 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 
 /**
  * The part of an invitation that the members confirm. Immutable.
@@ -44,18 +38,9 @@ public record MemberSurvey(Map<PeerName, String> members, List<Secret> passwords
      * @throws IOException with a message for the operator, if no member answers or the invitation is outdated
      */
     public static MemberSurvey run(Invitation invitation, List<InetAddress> own) throws IOException {
-        Map<String, FutureTask<Answer>> probes = Maps.toMap(
-                invitation.addresses(), address -> new FutureTask<>(() -> probe(address, invitation.passwords(), own)));
-        probes.values().forEach(task -> Threads.start("fastdp-join", task));
-        List<Answer> answers = new ArrayList<>();
         List<String> failures = new ArrayList<>();
-        probes.forEach((address, task) -> {
-            try {
-                answers.add(Uninterruptibles.getUninterruptibly(task));
-            } catch (ExecutionException e) {
-                failures.add(address + " (" + Futures.message(e) + ")");
-            }
-        });
+        List<Answer> answers = MemberProbe.runAll(
+                invitation.addresses(), address -> probe(address, invitation.passwords(), own), failures);
         if (answers.isEmpty()) {
             throw new IOException(
                     "no member answers at " + String.join(", ", failures)

@@ -1,12 +1,8 @@
 package io.fastdp.agent.cli.invitation;
 
 import com.google.common.base.Splitter;
-import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.feature.NetworkFlags;
-import io.fastdp.base.concurrent.Futures;
-import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.feature.flag.LaunchFlag;
@@ -20,8 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 
 /**
  * What the peers of a host without an invitation say about their network. Each list has the order of the peers. Immutable.
@@ -78,24 +72,15 @@ public record NetworkLookup(List<Member> members, List<Refusal> refusals, List<S
      * @param port the port of a peer that names none
      */
     public static NetworkLookup run(List<String> peers, int port, Optional<Secret> password, List<InetAddress> own) {
-        Map<String, FutureTask<Reply>> probes =
-                Maps.toMap(peers, peer -> new FutureTask<>(() -> probe(peer, port, password, own)));
-        probes.values().forEach(task -> Threads.start("fastdp-join", task));
         List<Member> members = new ArrayList<>();
         List<Refusal> refusals = new ArrayList<>();
         List<String> failures = new ArrayList<>();
-        probes.forEach((peer, task) -> {
-            try {
-                Reply reply = Uninterruptibles.getUninterruptibly(task);
-                if (reply instanceof Member member) {
-                    members.add(member);
-                } else if (reply instanceof Refusal refusal) {
-                    refusals.add(refusal);
-                }
-            } catch (ExecutionException e) {
-                failures.add(peer + " (" + Futures.message(e) + ")");
+        for (Reply reply : MemberProbe.runAll(peers, peer -> probe(peer, port, password, own), failures)) {
+            switch (reply) {
+                case Member member -> members.add(member);
+                case Refusal refusal -> refusals.add(refusal);
             }
-        });
+        }
         return new NetworkLookup(List.copyOf(members), List.copyOf(refusals), List.copyOf(failures));
     }
 

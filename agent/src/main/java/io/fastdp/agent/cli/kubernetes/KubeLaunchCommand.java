@@ -35,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -93,7 +92,7 @@ public final class KubeLaunchCommand {
     }
 
     public int run(List<String> arguments) throws IOException {
-        variables.warnings().forEach(warning -> console.err().println("fastdp: warning: " + warning.line()));
+        variables.warnings().forEach(warning -> console.note("warning: " + warning.line()));
         if (!variables.isPrepared()) {
             int status = host.prepare();
             if (status != Console.OK) {
@@ -137,7 +136,7 @@ public final class KubeLaunchCommand {
         } catch (ApiException e) {
             range = saved.orElseThrow(
                     () -> FlagException.fatal("Cannot find out the cluster's address range: " + e.getMessage()));
-            console.err().println("fastdp: keeping the saved range without checking it: " + e.getMessage());
+            console.note("keeping the saved range without checking it: " + e.getMessage());
         }
         return Stream.concat(arguments.stream(), Stream.of(LaunchFlag.IPALLOC_RANGE.with(range)))
                 .toList();
@@ -150,7 +149,7 @@ public final class KubeLaunchCommand {
         LaunchConfig config = LaunchConfigReader.read(values, variables.nodeName());
         check(config);
         String dbPrefix = config.identity().dbPrefix();
-        MembershipMarker membership = new MembershipMarker(config.identity().dbPrefix());
+        MembershipMarker membership = new MembershipMarker(dbPrefix);
         KubernetesClusterClient cluster = host.cluster();
         String name = config.identity().name().orElse(derived);
         if (!identity.isGiven(LaunchFlag.NAME)) {
@@ -159,9 +158,7 @@ public final class KubeLaunchCommand {
         List<String> flags = variables.flags(name, arguments);
         dropStaleState(cluster, name, dbPrefix, membership);
         Optional<NodeList.Others> others = others(cluster, dbPrefix);
-        Consumer<String> log = line -> console.err().println("fastdp: " + line);
-        KubeadmNetwork kubeadm = KubeadmNetwork.read(
-                cluster::kubeadmConfiguration, config.identity().dbPrefix(), log);
+        KubeadmNetwork kubeadm = KubeadmNetwork.read(cluster::kubeadmConfiguration, dbPrefix, console::note);
         boolean isApiServerDown = others.isEmpty() && variables.peers().isEmpty();
         if (others.isPresent()
                 && config.ipam().range().isPresent()
@@ -178,7 +175,7 @@ public final class KubeLaunchCommand {
             checkCluster(config, cluster, kubeadm, isApiServerDown);
             return new Start(flags, cluster.secondaryExtension(self, membership, initialTargets), false);
         }
-        flags.addAll(0, kubeadm.flags(values, log));
+        flags.addAll(0, kubeadm.flags(values, console::note));
         ServiceRangeDiscovery services = services(flags, cluster, kubeadm, isApiServerDown);
         checkRoutes(config, services.current().routed());
         // With --expect-npc the operator has a controller beside the agent.
@@ -201,8 +198,7 @@ public final class KubeLaunchCommand {
     private void checkCluster(
             LaunchConfig config, KubernetesClusterClient cluster, KubeadmNetwork kubeadm, boolean isApiServerDown)
             throws FlagException, IOException {
-        SecondaryClusterCheck check =
-                new SecondaryClusterCheck(config.ipam(), line -> console.err().println("fastdp: " + line));
+        SecondaryClusterCheck check = new SecondaryClusterCheck(config.ipam(), console::note);
         check.checkKnown(
                 kubeadm,
                 variables.serviceRanges().orElse(List.of()),
@@ -245,17 +241,15 @@ public final class KubeLaunchCommand {
                 return derived;
             }
             String fresh = PeerNameDerivation.randomName(new SecureRandom());
-            console.err()
-                    .println("fastdp: node " + otherNode.get() + " also has the peer name " + derived
-                            + " because the machine id was cloned: this node takes the name " + fresh
-                            + " and discards the cloned state; give it its own machine id");
+            console.note("node " + otherNode.get() + " also has the peer name " + derived
+                    + " because the machine id was cloned: this node takes the name " + fresh
+                    + " and discards the cloned state; give it its own machine id");
             AgentFile.removeAll(dbPrefix, AgentFile.Lifetime.UNTIL_REJOIN);
             membership.delete();
             override.save(fresh, variables.nodeName());
             return fresh;
         } catch (ApiException e) {
-            console.err()
-                    .println("fastdp: keeping the peer name " + derived + " without checking it: " + e.getMessage());
+            console.note("keeping the peer name " + derived + " without checking it: " + e.getMessage());
             return derived;
         }
     }
@@ -265,18 +259,18 @@ public final class KubeLaunchCommand {
             throw FlagException.fatal(
                     "in a pod, use SECONDARY_NETWORK instead of --secondary, and set it in the init container too");
         }
-        boolean isSecondary = config.role() == NetworkRole.SECONDARY;
-        if (isSecondary && !variables.exposed().isEmpty()) {
+        if (config.role() != NetworkRole.SECONDARY) {
+            return;
+        }
+        if (!variables.exposed().isEmpty()) {
             throw FlagException.fatal(
                     "a secondary network cannot use WEAVE_EXPOSE_IP, because the host has no address in it");
         }
-        if (isSecondary && "".equals(environment.get(LaunchVariable.WEAVE_PASSWORD.name()))) {
+        if ("".equals(environment.get(LaunchVariable.WEAVE_PASSWORD.name()))) {
             throw FlagException.fatal("WEAVE_PASSWORD is empty, so the secondary network would not be encrypted: store"
                     + " a password under the key \"password\" of its Secret, or remove the variable to do without one");
         }
-        if (isSecondary) {
-            checkRoutes(config, List.of());
-        }
+        checkRoutes(config, List.of());
     }
 
     private void checkRoutes(LaunchConfig config, List<IpPrefix> services) throws FlagException, IOException {
@@ -294,11 +288,9 @@ public final class KubeLaunchCommand {
     private void dropStaleState(
             KubernetesClusterClient cluster, String name, String dbPrefix, MembershipMarker membership)
             throws IOException {
-        boolean hasJoined =
-                membership.exists() || AgentFile.WEAVE_DATABASE.find(dbPrefix).isPresent();
-        if (!hasJoined
-                || (AgentFile.IPAM_JOURNAL.find(dbPrefix).isEmpty()
-                        && AgentFile.WEAVE_DATABASE.find(dbPrefix).isEmpty())) {
+        boolean hasJoined = AgentFile.WEAVE_DATABASE.find(dbPrefix).isPresent()
+                || (membership.exists() && AgentFile.IPAM_JOURNAL.find(dbPrefix).isPresent());
+        if (!hasJoined) {
             return;
         }
         try {
@@ -308,7 +300,7 @@ public final class KubeLaunchCommand {
                 membership.delete();
             }
         } catch (ApiException e) {
-            console.err().println("fastdp: keeping the saved state without checking it: " + e.getMessage());
+            console.note("keeping the saved state without checking it: " + e.getMessage());
         }
     }
 
@@ -330,7 +322,7 @@ public final class KubeLaunchCommand {
             if (!hasSaved) {
                 throw FlagException.fatal("Failed to get peers: " + e.getMessage());
             }
-            console.err().println("fastdp: starting with the saved peers: " + e.getMessage());
+            console.note("starting with the saved peers: " + e.getMessage());
             return Optional.empty();
         }
     }

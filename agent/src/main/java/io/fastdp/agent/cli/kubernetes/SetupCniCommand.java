@@ -98,12 +98,10 @@ public final class SetupCniCommand {
         }
         installation.done().forEach(console.out()::println);
         CniInstaller.fault(configurations)
-                .ifPresent(
-                        fault -> console.err().println("fastdp: " + fault + "; remove it and run this command again"));
+                .ifPresent(fault -> console.note(fault + "; remove it and run this command again"));
         if (!hasPortmap(standard, root)) {
-            console.err()
-                    .println("fastdp: there is no portmap in " + plugins + ", which the configuration needs: "
-                            + portmap(root, plugins));
+            console.note(
+                    "there is no portmap in " + plugins + ", which the configuration needs: " + portmap(root, plugins));
         }
         return Console.OK;
     }
@@ -145,15 +143,13 @@ public final class SetupCniCommand {
         try {
             obstacle = BandwidthSupport.obstacle(plugins.directory().resolve(StandardPlugins.BANDWIDTH), kernel);
         } catch (IOException e) {
-            console.err()
-                    .println(
-                            "fastdp: cannot test whether this kernel can limit bandwidth: " + e.getMessage()
-                                    + "; if pods with a bandwidth annotation do not start, remove the plugin bandwidth from the CNI configuration");
+            console.note(
+                    "cannot test whether this kernel can limit bandwidth: " + e.getMessage()
+                            + "; if pods with a bandwidth annotation do not start, remove the plugin bandwidth from the CNI configuration");
             return true;
         }
-        obstacle.ifPresent(reason -> console.err()
-                .println("fastdp: the bandwidth annotations of pods will have no effect: " + reason
-                        + "; docs/reference/cni.md explains how to enable them later"));
+        obstacle.ifPresent(reason -> console.note("the bandwidth annotations of pods will have no effect: " + reason
+                + "; docs/reference/cni.md explains how to enable them later"));
         return obstacle.isEmpty();
     }
 

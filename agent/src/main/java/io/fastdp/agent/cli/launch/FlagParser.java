@@ -81,19 +81,20 @@ public final class FlagParser {
 
     /** The word stays a peer, as in Weave Net. */
     private void warnIfBoolean(String peer, Optional<Flag> precedingSwitch) {
+        Optional<Boolean> value = BooleanText.parse(peer);
+        if (value.isEmpty()) {
+            return;
+        }
         String what = "\"" + peer + "\" is taken for the name of a peer";
-        BooleanText.parse(peer)
-                .ifPresent(
-                        value -> values.warn(
-                                precedingSwitch
-                                        .map(flag -> new SettingWarning(
-                                                flag.dashed() + " is on, and " + what,
-                                                "write " + flag.dashed() + "=" + value))
-                                        .orElseGet(
-                                                () -> new SettingWarning(
-                                                        what,
-                                                        "write a switch as --NAME=" + value
-                                                                + "; FASTDP_DOCKER, FASTDP_FLAGS and EXTRA_ARGS hold flags, and are empty for none"))));
+        if (precedingSwitch.isPresent()) {
+            String name = precedingSwitch.get().dashed();
+            values.warn(new SettingWarning(name + " is on, and " + what, "write " + name + "=" + value.get()));
+        } else {
+            values.warn(new SettingWarning(
+                    what,
+                    "write a switch as --NAME=" + value.get()
+                            + "; FASTDP_DOCKER, FASTDP_FLAGS and EXTRA_ARGS hold flags, and are empty for none"));
+        }
     }
 
     private Flag flag(String argument) throws FlagException {

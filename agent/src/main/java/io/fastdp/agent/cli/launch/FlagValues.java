@@ -89,7 +89,7 @@ public final class FlagValues implements FlagReader {
     public String text(Flag flag) {
         List<String> values = set.get(flag);
         if (values != null) {
-            return values.get(values.size() - 1);
+            return values.getLast();
         }
         boolean isSecondaryRange = flag == LaunchFlag.IPALLOC_RANGE && on(LaunchFlag.SECONDARY);
         return fallback.getOrDefault(flag, isSecondaryRange ? NetworkRole.SECONDARY_RANGE : flag.defaultValue());

@@ -43,10 +43,7 @@ final class IpamInitSyntax {
     }
 
     private static void checkCount(String parameter, boolean present) throws FlagException {
-        boolean number = !parameter.isEmpty()
-                && parameter.length() <= 9
-                && parameter.chars().allMatch(c -> c >= '0' && c <= '9');
-        if (present && !number) {
+        if (present && !parameter.matches("[0-9]{1,9}")) {
             throw FlagException.fatal(PREFIX + "bad consensus parameter: \"" + parameter + "\" is not a number");
         }
     }

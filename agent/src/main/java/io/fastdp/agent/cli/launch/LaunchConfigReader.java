@@ -101,12 +101,9 @@ public final class LaunchConfigReader {
 
     private LogLevel log() throws FlagException {
         String text = values.text(LaunchFlag.LOG_LEVEL);
-        Optional<LogLevel> level = LogLevel.parse(text);
-        if (level.isEmpty()) {
-            throw FlagException.fatal(
-                    "not a valid logrus Level: \"" + text + "\", should be debug, info, warning or error");
-        }
-        return level.get();
+        return LogLevel.parse(text)
+                .orElseThrow(() -> FlagException.fatal(
+                        "not a valid logrus Level: \"" + text + "\", should be debug, info, warning or error"));
     }
 
     private void checkAws() throws FlagException {
@@ -141,19 +138,15 @@ public final class LaunchConfigReader {
         }
         refuse(LaunchFlag.EXPECT_NPC, "network policies do not apply to it");
         refuse(LaunchFlag.NO_BRIDGED_FASTDP, "its isolation from the host needs a Linux bridge");
-        refuseIf(
-                DockerFlags.docker(values).isPresent(),
-                "--plugin, --proxy or --docker-api",
-                "Docker support needs the host as gateway and DNS server");
+        if (DockerFlags.docker(values).isPresent()) {
+            throw FlagException.notSecondary(
+                    "--plugin, --proxy or --docker-api", "Docker support needs the host as gateway and DNS server");
+        }
     }
 
     private void refuse(Flag flag, String reason) throws FlagException {
-        refuseIf(values.on(flag), flag.dashed(), reason);
-    }
-
-    private static void refuseIf(boolean isGiven, String flags, String reason) throws FlagException {
-        if (isGiven) {
-            throw FlagException.notSecondary(flags, reason);
+        if (values.on(flag)) {
+            throw FlagException.notSecondary(flag.dashed(), reason);
         }
     }
 

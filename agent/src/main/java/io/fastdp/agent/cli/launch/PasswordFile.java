@@ -43,9 +43,9 @@ record PasswordFile(Path path) {
         boolean counts = values.isGiven(LaunchFlag.PASSWORD_FILE)
                 || (!values.isGiven(LaunchFlag.PASSWORD)
                         && values.text(LaunchFlag.PASSWORD).isEmpty());
-        return values.nonBlank(LaunchFlag.PASSWORD_FILE)
-                .filter(text -> counts)
-                .map(text -> new PasswordFile(Path.of(text)));
+        return counts
+                ? values.nonBlank(LaunchFlag.PASSWORD_FILE).map(Path::of).map(PasswordFile::new)
+                : Optional.empty();
     }
 
     /** Returns the file for a second password, which need not exist. */

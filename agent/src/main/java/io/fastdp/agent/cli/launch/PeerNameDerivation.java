@@ -8,6 +8,7 @@ import io.fastdp.ipam.journal.WeaveNetDataFile;
 import io.fastdp.mesh.peer.PeerName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Random;
@@ -92,7 +93,7 @@ public final class PeerNameDerivation {
     }
 
     private static String name(byte[] bytes) {
-        byte[] name = java.util.Arrays.copyOf(bytes, NAME_BYTES);
+        byte[] name = Arrays.copyOf(bytes, NAME_BYTES);
         name[0] = (byte) ((name[0] & ~GROUP_BIT) | LOCAL_BIT);
         return HexFormat.ofDelimiter(":").formatHex(name);
     }

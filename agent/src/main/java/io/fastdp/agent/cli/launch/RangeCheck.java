@@ -19,7 +19,7 @@ public final class RangeCheck {
     /** Returns the range if it is the default, and empty if the operator set {@code --ipalloc-range}. */
     public static Optional<Cidr> rangeIfDefault(LaunchConfig config) {
         boolean chosen = config.given().containsKey(LaunchFlag.IPALLOC_RANGE.flagName());
-        return config.ipam().range().filter(range -> !chosen);
+        return chosen ? Optional.empty() : config.ipam().range();
     }
 
     /**

@@ -109,7 +109,7 @@ public final class AgentCommands {
                 console.out().println("agent  " + agent.body());
             }
         } catch (IOException e) {
-            return Console.OK; // The command also works without an agent.
+            // The command also works without an agent.
         }
         return Console.OK;
     }

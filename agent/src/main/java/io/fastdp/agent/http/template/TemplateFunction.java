@@ -110,7 +110,7 @@ enum TemplateFunction {
                 return argument;
             }
         }
-        return arguments.get(arguments.size() - 1);
+        return arguments.getLast();
     }
 
     private static String joined(List<Object> arguments, String separator) {

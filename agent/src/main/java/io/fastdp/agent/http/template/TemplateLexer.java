@@ -185,7 +185,7 @@ final class TemplateLexer {
     }
 
     private Token last() {
-        return tokens.get(tokens.size() - 1);
+        return tokens.getLast();
     }
 
     private static boolean blank(char c) {

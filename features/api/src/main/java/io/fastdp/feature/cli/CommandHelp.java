@@ -1,7 +1,8 @@
 package io.fastdp.feature.cli;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,8 +117,7 @@ public record CommandHelp(
         }
 
         public Builder entry(String section, String term, String text) {
-            sections.putIfAbsent(section, new ArrayList<>());
-            sections.get(section).add(new Entry(term, text.replace('\n', ' ')));
+            sections.computeIfAbsent(section, _ -> new ArrayList<>()).add(new Entry(term, text.replace('\n', ' ')));
             return this;
         }
 
@@ -130,19 +130,9 @@ public record CommandHelp(
             if (!sections.containsKey(EXIT_STATUS)) {
                 usualExits();
             }
-            Map<String, List<Entry>> copy = new LinkedHashMap<>();
-            for (Map.Entry<String, List<Entry>> section : sections.entrySet()) {
-                if (!section.getValue().isEmpty()) {
-                    copy.put(section.getKey(), List.copyOf(section.getValue()));
-                }
-            }
-            return new CommandHelp(
-                    command,
-                    headline,
-                    summary,
-                    List.copyOf(paragraphs),
-                    Collections.unmodifiableMap(copy),
-                    List.copyOf(examples));
+            Map<String, List<Entry>> filled = Maps.filterValues(sections, entries -> !entries.isEmpty());
+            Map<String, List<Entry>> copy = ImmutableMap.copyOf(Maps.transformValues(filled, List::copyOf));
+            return new CommandHelp(command, headline, summary, List.copyOf(paragraphs), copy, List.copyOf(examples));
         }
     }
 }

@@ -17,6 +17,7 @@ import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -151,11 +152,11 @@ public record AgentClient(ListenAddress address, Duration minWaitBeforeRepeat) {
     }
 
     private SocketAddress socketAddress() {
-        if (address instanceof ListenAddress.UnixSocket unix) {
-            return UnixDomainSocketAddress.of(unix.path());
-        }
-        ListenAddress.Tcp tcp = (ListenAddress.Tcp) address;
-        return new InetSocketAddress(tcp.host().isEmpty() ? "127.0.0.1" : tcp.host(), tcp.port());
+        return switch (address) {
+            case ListenAddress.UnixSocket(Path path) -> UnixDomainSocketAddress.of(path);
+            case ListenAddress.Tcp(String host, int port) ->
+                new InetSocketAddress(host.isEmpty() ? "127.0.0.1" : host, port);
+        };
     }
 
     private IOException noAgent(IOException reason) {

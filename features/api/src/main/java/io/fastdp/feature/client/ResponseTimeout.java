@@ -51,10 +51,11 @@ public record ResponseTimeout(Optional<Duration> limit, Duration noticeDelay, Ru
 
     /** Parses a duration like {@link #limit(Optional)}, for another option. */
     public static Optional<Duration> parseDuration(CommandOption option, Optional<String> text) throws UsageException {
-        if (text.isEmpty()) {
-            return Optional.empty();
-        }
-        Matcher read = DURATION.matcher(text.get());
+        return text.isEmpty() ? Optional.empty() : Optional.of(parseDuration(option, text.get()));
+    }
+
+    public static Duration parseDuration(CommandOption option, String text) throws UsageException {
+        Matcher read = DURATION.matcher(text);
         Duration time = read.matches()
                 ? Duration.ofDays(number(read, 1))
                         .plusHours(number(read, 2))
@@ -63,10 +64,9 @@ public record ResponseTimeout(Optional<Duration> limit, Duration noticeDelay, Ru
                         .plusMillis(number(read, 5))
                 : Duration.ZERO;
         if (time.isZero()) {
-            throw new UsageException(
-                    "fastdp: " + option + " is \"" + text.get() + "\": not a time such as 30s or 1m30s");
+            throw new UsageException("fastdp: " + option + " is \"" + text + "\": not a time such as 30s or 1m30s");
         }
-        return Optional.of(time);
+        return time;
     }
 
     /**
