@@ -114,9 +114,7 @@ final class FirewallAssembly {
     private static List<IpPrefix> bridgedNetworks(LaunchConfig.Ipam ipam, List<Attachment> containers) {
         Stream<Cidr> outside = containers.stream()
                 .flatMap(each -> Cidr.ipv4(each.prefixes()).stream())
-                .filter(each -> ipam.range()
-                        .filter(range -> range.contains(each.address()))
-                        .isEmpty())
+                .filter(each -> ipam.range().stream().noneMatch(range -> range.contains(each.address())))
                 .map(Cidr::network)
                 .sorted(Comparator.comparing(Cidr::toString));
         return Ipv6Range.withDerived(Stream.concat(ipam.range().stream(), outside), ipam.ipv6())

@@ -4,6 +4,7 @@ import io.fastdp.agent.AgentLifecycle;
 import io.fastdp.agent.cli.Main;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.feature.Features;
+import io.fastdp.base.file.Directories;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.datapath.SleeveEventAdapter;
 import io.fastdp.diagnostics.events.EventFile;
@@ -27,6 +28,7 @@ import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import io.fastdp.sleeve.path.UdpAddress;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -47,7 +49,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * The build's training run for class data sharing (CDS), which shortens the agent's start. It connects two agents on
@@ -116,10 +117,8 @@ public final class CdsTrainingRun {
     }
 
     private static void remove(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                Files.deleteIfExists(file);
-            }
+        for (Path file : Directories.matching(directory, "*")) {
+            Files.deleteIfExists(file);
         }
         Files.delete(directory);
     }
@@ -225,7 +224,7 @@ public final class CdsTrainingRun {
                 "--log-level=info"));
         flags.addAll(List.of(more));
         nodes.forEach(other -> flags.add("127.0.0.1:" + other.meshPort()));
-        PrintStream nowhere = new PrintStream(java.io.OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         int status = new LaunchCommand(Map.of(), nowhere, System.err, config -> {
                     try {
                         node.agent().add(AgentLifecycle.start(config, kernel));
@@ -245,14 +244,10 @@ public final class CdsTrainingRun {
     }
 
     private boolean awaitConnections(String state) throws IOException {
-        SimulatedNode first = nodes.get(0).kernel();
-        SimulatedNode second = nodes.get(1).kernel();
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         boolean established = false;
         while (!established && System.nanoTime() < deadline) {
-            first.deliverTo(second);
-            second.deliverTo(first);
-            LockSupport.parkNanos(PAUSE_NANOS);
+            exchangeFrames();
             established = true;
             for (Node node : nodes) {
                 established &= page(node, "GET", "/status/connections").contains(state);
@@ -264,6 +259,12 @@ public final class CdsTrainingRun {
             }
         }
         return established;
+    }
+
+    private void exchangeFrames() {
+        nodes.get(0).kernel().deliverTo(nodes.get(1).kernel());
+        nodes.get(1).kernel().deliverTo(nodes.get(0).kernel());
+        LockSupport.parkNanos(PAUSE_NANOS);
     }
 
     /** The agents establish the address ring; then each allocates two addresses and frees one. */
@@ -287,9 +288,7 @@ public final class CdsTrainingRun {
         first.podSends(pod);
         while (!second.hasFlow(pod.toString()) && System.nanoTime() < deadline) {
             // A late second dial may have replaced the connection, and the new one needs its heartbeats.
-            first.deliverTo(second);
-            second.deliverTo(first);
-            LockSupport.parkNanos(PAUSE_NANOS);
+            exchangeFrames();
         }
         return second.hasFlow(pod.toString());
     }

@@ -63,7 +63,7 @@ final class RecordMethod {
             code.loadArg(0);
             code.checkCast(self);
             load(component);
-            if (isReference(type)) {
+            if (!LambdaClass.isPrimitive(type)) {
                 code.invokeStatic(OBJECTS, Method.getMethod("boolean equals(Object, Object)"));
                 code.ifZCmp(GeneratorAdapter.EQ, differs);
             } else {
@@ -87,8 +87,9 @@ final class RecordMethod {
             code.math(GeneratorAdapter.MUL, Type.INT_TYPE);
             code.loadThis();
             Type type = load(component);
-            var hash = new Method("hashCode", Type.INT_TYPE, new Type[] {isReference(type) ? OBJECT : type});
-            code.invokeStatic(isReference(type) ? OBJECTS : wrapper(type), hash);
+            var hash =
+                    new Method("hashCode", Type.INT_TYPE, new Type[] {LambdaClass.isPrimitive(type) ? type : OBJECT});
+            code.invokeStatic(LambdaClass.isPrimitive(type) ? wrapper(type) : OBJECTS, hash);
             code.math(GeneratorAdapter.ADD, Type.INT_TYPE);
         }
     }
@@ -122,10 +123,6 @@ final class RecordMethod {
         Type type = Type.getType(component.getDesc());
         code.getField(self, component.getName(), type);
         return type;
-    }
-
-    private static boolean isReference(Type type) {
-        return type.getSort() == Type.OBJECT || type.getSort() == Type.ARRAY;
     }
 
     private static Type wrapper(Type primitive) {

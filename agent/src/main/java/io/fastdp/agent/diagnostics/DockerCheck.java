@@ -85,7 +85,9 @@ public record DockerCheck(Path root) implements ExternalCheck {
         if (server.isPresent()) {
             found.addAll(names(server.get(), settings, networks, docker));
         }
-        ours.get().ipam().filter(any -> isPlugin).ifPresent(ipam -> found.addAll(overlaps(networks, ipam.range())));
+        if (isPlugin) {
+            ours.get().ipam().ifPresent(ipam -> found.addAll(overlaps(networks, ipam.range())));
+        }
         found.addAll(sharedSubnets(networks));
         flushedRules(networks, settings).ifPresent(found::add);
         return Collections.unmodifiableList(found);

@@ -32,12 +32,14 @@ final class MembershipAdvice {
                         .map(it -> it.remote() + " (peer " + peer + " at " + it.host() + ")")
                         .orElse(peer + " behind a relay"))
                 .toList();
+        if (strangers.isEmpty()) {
+            return Optional.empty();
+        }
         return Optional.of(Finding.note(
-                        "the mesh has " + (strangers.size() == 1 ? "a peer that is no Node" : "peers that are no Nodes")
-                                + " of this cluster: " + Abridged.join(strangers, NAMED),
-                        "unless that is intended, " + (report.lacksPassword() ? "set a" : "change the")
-                                + " password, and reclaim the addresses with `fastdp rmpeer --gone`"))
-                .filter(note -> !strangers.isEmpty());
+                "the mesh has " + (strangers.size() == 1 ? "a peer that is no Node" : "peers that are no Nodes")
+                        + " of this cluster: " + Abridged.join(strangers, NAMED),
+                "unless that is intended, " + (report.lacksPassword() ? "set a" : "change the")
+                        + " password, and reclaim the addresses with `fastdp rmpeer --gone`"));
     }
 
     /** A new node's agent connects before it enters the list. Any host can claim a nickname, so it counts only until then. */

@@ -75,8 +75,9 @@ final class EspOffloadFeature implements Feature<EspOffloadFeature.Settings, Esp
         public void prepare(Node node) {
             if (context.config().mesh().password().isEmpty()) {
                 node.scheduler().run("the guard of the ESP offload", () -> AgentTable.OFFLOAD.remove(context.kernel()));
-                report = Optional.of(new EspOffloadReport(List.of(), "not needed without a password"))
-                        .filter(any -> settings.isOn());
+                if (settings.isOn()) {
+                    report = Optional.of(new EspOffloadReport(List.of(), "not needed without a password"));
+                }
                 return;
             }
             OffloadGuard guard = context.parts().add(new OffloadGuard(context.kernel()));

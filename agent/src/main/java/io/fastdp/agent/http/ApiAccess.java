@@ -47,11 +47,11 @@ final class ApiAccess implements AutoCloseable {
     }
 
     private static boolean onlyReads(ApiRequest request) {
-        return switch (request.path()) {
-            case PeerRpcHandler.PATH -> READING_KINDS.containsAll(request.all("kind"));
-            // Although its method is GET, this request starts the election that divides the address range.
-            default -> (request.reads() && !IpamHandler.primes(request.path())) || Features.isQuery(request.path());
-        };
+        if (request.path().equals(PeerRpcHandler.PATH)) {
+            return READING_KINDS.containsAll(request.all("kind"));
+        }
+        // Although its method is GET, this request starts the election that divides the address range.
+        return (request.reads() && !IpamHandler.primes(request.path())) || Features.isQuery(request.path());
     }
 
     /** Completes with the refusal, or empty if the request may go on. A Unix socket's permissions have decided already. */

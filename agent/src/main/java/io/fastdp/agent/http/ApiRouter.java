@@ -11,6 +11,7 @@ import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.text.StatusText;
+import io.fastdp.base.concurrent.MonotonicTime;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
@@ -20,7 +21,6 @@ import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.feature.http.HttpPath;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,11 +49,7 @@ final class ApiRouter {
         this.browsers = browsers;
         this.agent = agent;
         this.actions = new ControlHandler(agent);
-        long start = System.nanoTime();
-        WebPageFindings findings = new WebPageFindings(
-                nodeCheck,
-                work -> Threads.start("fastdp-doctor", work),
-                () -> Duration.ofNanos(System.nanoTime() - start));
+        var findings = new WebPageFindings(nodeCheck, work -> Threads.start("fastdp-doctor", work), MonotonicTime::now);
         this.nodeCheck = nodeCheck;
         this.web = new WebPage(agent, history, findings, nodeCheck, new AtomicReference<>(WebPage.Survey.NONE));
     }

@@ -32,16 +32,19 @@ record BrowserGuard(Set<String> allowedHosts) {
         // A listener that other hosts can reach is called by names that the agent cannot know.
         boolean isLocal =
                 !(local instanceof InetSocketAddress tcp) || tcp.getAddress().isLoopbackAddress();
-        return Optional.ofNullable(headers.get(HttpHeaderNames.HOST))
-                .filter(host ->
-                        isLocal && HostHeader.name(host).filter(this::isAllowed).isEmpty())
-                .map(host -> ApiResponse.error(
-                        FORBIDDEN,
-                        "a browser may not call the agent by the name \""
-                                + HostHeader.name(host).orElse(host)
-                                + "\": use 127.0.0.1 or localhost. If this is the name of your proxy, list it in the agent's "
-                                + LaunchFlag.HTTP_ALLOWED_HOSTS.dashed() + " or in its variable "
-                                + LaunchFlag.HTTP_ALLOWED_HOSTS.name()));
+        String host = headers.get(HttpHeaderNames.HOST);
+        if (!isLocal
+                || host == null
+                || HostHeader.name(host).filter(this::isAllowed).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(ApiResponse.error(
+                FORBIDDEN,
+                "a browser may not call the agent by the name \""
+                        + HostHeader.name(host).orElse(host)
+                        + "\": use 127.0.0.1 or localhost. If this is the name of your proxy, list it in the agent's "
+                        + LaunchFlag.HTTP_ALLOWED_HOSTS.dashed() + " or in its variable "
+                        + LaunchFlag.HTTP_ALLOWED_HOSTS.name()));
     }
 
     /**

@@ -273,14 +273,13 @@ record ControlHandler(AgentControl agent) {
     }
 
     private static ApiResponse failed(Throwable failure) {
-        if (Futures.cause(failure) instanceof RejectedExecutionException) {
-            return ApiResponse.rejected();
-        }
-        if (Futures.cause(failure) instanceof AttachmentService.UnassignedException unassigned) {
-            return ApiResponse.error(
-                    400, (unassigned.wanted().isEmpty() ? "" : "Unable to claim: ") + Futures.message(failure));
-        }
-        return ApiResponse.error(
-                Futures.cause(failure) instanceof TimeoutException ? TIMED_OUT : 500, Futures.message(failure));
+        String message = Futures.message(failure);
+        return switch (Futures.cause(failure)) {
+            case RejectedExecutionException _ -> ApiResponse.rejected();
+            case AttachmentService.UnassignedException e ->
+                ApiResponse.error(400, (e.wanted().isEmpty() ? "" : "Unable to claim: ") + message);
+            case TimeoutException _ -> ApiResponse.error(TIMED_OUT, message);
+            default -> ApiResponse.error(500, message);
+        };
     }
 }

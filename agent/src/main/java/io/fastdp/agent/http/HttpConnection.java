@@ -48,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,13 +76,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         this.deadline = deadline;
     }
 
-    /** A queued request; its phase determines the timeout. */
-    private record QueuedRequest(Phase phase, Dispatch dispatch, boolean keepAlive, boolean head, boolean chunks) {}
-
-    /** Calls the router when the request reaches the head of the queue. */
-    private interface Dispatch {
-        CompletionStage<ApiResponse> run();
-    }
+    /** A queued request; its phase determines the timeout. It is dispatched when it reaches the head of the queue. */
+    private record QueuedRequest(
+            Phase phase,
+            Supplier<CompletionStage<ApiResponse>> dispatch,
+            boolean keepAlive,
+            boolean head,
+            boolean chunks) {}
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
@@ -166,7 +167,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private static CompletionStage<ApiResponse> run(QueuedRequest work) {
         try {
-            return work.dispatch().run();
+            return work.dispatch().get();
         } catch (RuntimeException | AssertionError e) {
             // A failing handler must not affect other requests on this event loop.
             return CompletableFuture.failedFuture(e);
@@ -409,7 +410,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // a close is not waited for
         protected void initChannel(Channel channel) {
-            HttpConnection.Deadline deadline = new HttpConnection.Deadline();
+            Deadline deadline = new Deadline();
             if (!connections.add(channel, deadline::isBusy)) {
                 channel.close();
                 return;
@@ -422,7 +423,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                             .setMaxHeaderSize(MAX_HEADERS)
                             .setMaxChunkSize(MAX_CHUNK)));
             if (surface.offersControl()) {
-                channel.pipeline().addLast(new HttpConnection.QueryBodyAggregator());
+                channel.pipeline().addLast(new QueryBodyAggregator());
             }
             channel.pipeline()
                     .addLast(new HttpObjectAggregator(MAX_BODY, true))

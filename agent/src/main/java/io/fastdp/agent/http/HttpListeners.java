@@ -24,6 +24,7 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -35,7 +36,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +65,7 @@ final class HttpListeners implements AutoCloseable {
     private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final List<Channel> servers = new CopyOnWriteArrayList<>();
     private final List<Path> sockets = new CopyOnWriteArrayList<>();
-    private final Function<ListenerRole, HttpConnection.Pipeline> pipelines;
+    private final ApiRouter router;
     private volatile boolean controlBoundToLoopback;
 
     /** Starts the event loop, with epoll or with the portable transport of the JDK. */
@@ -73,7 +73,7 @@ final class HttpListeners implements AutoCloseable {
         this.epoll = epoll;
         this.group = new MultiThreadIoEventLoopGroup(
                 1, Threads.named("fastdp-http"), epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-        this.pipelines = surface -> new HttpConnection.Pipeline(surface, router, clients);
+        this.router = router;
     }
 
     SocketAddress bind(ListenerRole surface, ListenAddress address) throws IOException {
@@ -133,7 +133,7 @@ final class HttpListeners implements AutoCloseable {
         }
         try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
             throw failure(surface, path, probe.isConnected() ? "already in use" : "not usable");
-        } catch (java.net.ConnectException e) {
+        } catch (ConnectException e) {
             Files.delete(path);
         }
     }
@@ -147,7 +147,7 @@ final class HttpListeners implements AutoCloseable {
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
-                .childHandler(pipelines.apply(surface));
+                .childHandler(new HttpConnection.Pipeline(surface, router, clients));
         if (!(address instanceof ListenAddress.UnixSocket)) {
             server.option(ChannelOption.SO_REUSEADDR, true);
         }

@@ -239,14 +239,13 @@ final class MetricsPage {
         gauge("fastdp_threads", "Threads of the agent.", process.threads());
         gauge("process_resident_memory_bytes", "Resident memory size in bytes.", process.resident());
         gauge("process_open_fds", "Number of open file descriptors.", process.openFiles());
-        ProcessMetrics.Usage usage = process.usage();
-        gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", usage.virtual());
-        gauge("process_max_fds", "Maximum number of open file descriptors.", usage.mostFiles());
+        gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", process.virtual());
+        gauge("process_max_fds", "Maximum number of open file descriptors.", process.mostFiles());
         gauge(
                 "process_start_time_seconds",
                 "Start time of the process since unix epoch in seconds.",
-                usage.startedAt());
-        counter("process_cpu_seconds", "Total user and system CPU time spent in seconds.", usage.cpuSeconds());
+                process.startedAt());
+        counter("process_cpu_seconds", "Total user and system CPU time spent in seconds.", process.cpuSeconds());
         counter("fastdp_http_requests", "HTTP requests answered.", process.httpRequests());
     }
 

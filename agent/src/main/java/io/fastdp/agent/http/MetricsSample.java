@@ -10,7 +10,6 @@ import io.fastdp.mesh.MeshStatus.ConnectionState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -38,8 +37,6 @@ public record MetricsSample(
         long lost,
         Duration processor,
         Set<Problem.Key> conditions) {
-    private static final List<String> FULL_QUEUES = List.of("queue_full", "frame_overrun");
-
     /** Takes a sample. */
     static MetricsSample of(AgentStatus status, AgentCounters counters, Instant now) {
         int fastdp = 0;
@@ -68,9 +65,8 @@ public record MetricsSample(
                         .mapToLong(FeatureSnapshot::blockedPackets)
                         .sum(),
                 counters.upcalls().lost()
-                        + FULL_QUEUES.stream()
-                                .mapToLong(reason -> drops.getOrDefault(reason, 0L))
-                                .sum(),
+                        + drops.getOrDefault("queue_full", 0L)
+                        + drops.getOrDefault("frame_overrun", 0L),
                 ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO),
                 conditions);
     }

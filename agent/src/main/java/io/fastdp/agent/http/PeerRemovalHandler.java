@@ -83,14 +83,13 @@ record PeerRemovalHandler(AgentControl agent, Optional<AddressControl> allocator
     }
 
     private static ApiResponse response(AllocatorReply reply, String given, String description) {
-        if (reply instanceof AllocatorReply.TakenOver taken) {
-            return ApiResponse.ok(taken.addresses() + " IPs taken over from " + given
-                    + (description.isEmpty() ? "" : "\n" + description));
-        }
-        if (reply instanceof AllocatorReply.Done) {
-            return done(description);
-        }
-        return IpamHandler.failed(reply, "");
+        return switch (reply) {
+            case AllocatorReply.TakenOver taken ->
+                ApiResponse.ok(taken.addresses() + " IPs taken over from " + given
+                        + (description.isEmpty() ? "" : "\n" + description));
+            case AllocatorReply.Done _ -> done(description);
+            default -> IpamHandler.failed(reply, "");
+        };
     }
 
     private static ApiResponse done(String description) {

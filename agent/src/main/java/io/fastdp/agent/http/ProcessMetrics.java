@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
  * @param resident resident set size in bytes, 0 if unknown
  * @param openFiles descriptors, 0 if unknown
  * @param httpRequests answered since the start
- * @param usage the other standard process metrics of Prometheus clients
+ * @param virtual bytes of address space, 0 if unknown
+ * @param mostFiles the limit on open file descriptors, 0 if unknown
+ * @param cpuSeconds processor time, 0 if unknown
+ * @param startedAt seconds since 1970, 0 if unknown
  */
 record ProcessMetrics(
         long heapUsed,
@@ -28,35 +31,20 @@ record ProcessMetrics(
         long resident,
         long openFiles,
         long httpRequests,
-        Usage usage) {
+        long virtual,
+        long mostFiles,
+        double cpuSeconds,
+        long startedAt) {
 
     private static final long KIB = 1024;
     private static final Pattern NUMBER = Pattern.compile("\\d+");
-
-    /**
-     * Further process metrics; 0 means unknown.
-     *
-     * @param virtual bytes of address space
-     * @param mostFiles the limit on open file descriptors
-     * @param cpuSeconds processor time
-     * @param startedAt seconds since 1970
-     */
-    record Usage(long virtual, long mostFiles, double cpuSeconds, long startedAt) {
-        static Usage now(List<String> status) {
-            ProcessHandle.Info info = ProcessHandle.current().info();
-            return new Usage(
-                    field(status, "VmSize:") * KIB,
-                    field(lines("/proc/self/limits"), "Max open files"),
-                    info.totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3,
-                    info.startInstant().map(Instant::getEpochSecond).orElse(0L));
-        }
-    }
 
     /** Reads the current values from /proc; the management beans would load a hundred classes. */
     static ProcessMetrics now(long httpRequests) {
         Runtime runtime = Runtime.getRuntime();
         long committed = runtime.totalMemory();
         List<String> status = lines("/proc/self/status");
+        ProcessHandle.Info info = ProcessHandle.current().info();
         return new ProcessMetrics(
                 committed - runtime.freeMemory(),
                 committed,
@@ -64,7 +52,10 @@ record ProcessMetrics(
                 field(status, "VmRSS:") * KIB,
                 openDescriptors(),
                 httpRequests,
-                Usage.now(status));
+                field(status, "VmSize:") * KIB,
+                field(lines("/proc/self/limits"), "Max open files"),
+                info.totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3,
+                info.startInstant().map(Instant::getEpochSecond).orElse(0L));
     }
 
     /** The lines of a file in /proc; empty if it is unreadable, so that its values are reported as unknown. */

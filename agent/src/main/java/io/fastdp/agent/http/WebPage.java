@@ -51,12 +51,8 @@ record WebPage(
         static final Survey NONE = new Survey(NodeTable.EMPTY, Duration.ZERO);
 
         boolean isDue() {
-            return MonotonicTime.now()
-                                    .minus(at)
-                                    .compareTo(PAUSE_PER_NODE.multipliedBy(
-                                            table.nodes().size()))
-                            >= 0
-                    || equals(NONE);
+            Duration pause = PAUSE_PER_NODE.multipliedBy(table.nodes().size());
+            return equals(NONE) || MonotonicTime.now().minus(at).compareTo(pause) >= 0;
         }
     }
 
@@ -90,12 +86,8 @@ record WebPage(
         if (Objects.requireNonNull(members.get()).isDue()) {
             check.nodes().thenAccept(table -> members.set(new Survey(table, MonotonicTime.now())));
         }
-        return JsonWriter.goCompact(new WebPageData(
-                        status,
-                        history,
-                        findings,
-                        Objects.requireNonNull(members.get()).table())
-                .all(agent.hang(), Instant.now()));
+        NodeTable nodes = Objects.requireNonNull(members.get()).table();
+        return JsonWriter.goCompact(new WebPageData(status, history, findings, nodes).all(agent.hang(), Instant.now()));
     }
 
     private static String read(String file) {

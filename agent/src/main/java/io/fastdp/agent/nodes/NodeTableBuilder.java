@@ -1,5 +1,7 @@
 package io.fastdp.agent.nodes;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
@@ -32,7 +34,7 @@ final class NodeTableBuilder {
     private final Map<PeerName, Answer> answers;
     private final Map<String, ConnectionReport> connections = new HashMap<>();
     private final Map<String, String> nextHops;
-    private final Map<PeerName, List<String>> disagreements = new HashMap<>();
+    private final ListMultimap<PeerName, String> disagreements = ArrayListMultimap.create();
     private final List<String> differences = new ArrayList<>();
 
     /** A member's summary, or else the reason why it has sent none. */
@@ -94,24 +96,18 @@ final class NodeTableBuilder {
         List<Map.Entry<String, List<KnownMember>>> smallestFirst = groups.entrySet().stream()
                 .sorted(Comparator.comparingInt(each -> each.getValue().size()))
                 .toList();
-        String text = subject + " is "
-                + Abridged.join(
-                        Lists.transform(
-                                smallestFirst,
-                                each -> each.getKey() + " on "
-                                        + Abridged.join(
-                                                Lists.transform(each.getValue(), KnownMember::label), MAX_NAMES)),
-                        MAX_NAMES,
-                        ", but ");
+        List<String> parts = Lists.transform(
+                smallestFirst,
+                each -> each.getKey() + " on "
+                        + Abridged.join(Lists.transform(each.getValue(), KnownMember::label), MAX_NAMES));
+        String text = subject + " is " + Abridged.join(parts, MAX_NAMES, ", but ");
         differences.add(text);
-        int largest = smallestFirst.get(groups.size() - 1).getValue().size();
+        int largest = smallestFirst.getLast().getValue().size();
         boolean isTie = smallestFirst.get(groups.size() - 2).getValue().size() == largest;
         groups.values().stream()
                 .filter(group -> isTie || group.size() < largest)
                 .flatMap(List::stream)
-                .forEach(member -> disagreements
-                        .computeIfAbsent(member.name(), any -> new ArrayList<>())
-                        .add(text));
+                .forEach(member -> disagreements.put(member.name(), text));
     }
 
     private Answer answer(KnownMember member) {
@@ -133,7 +129,7 @@ final class NodeTableBuilder {
             problems.add("no frames arrive from here");
         }
         summary.ifPresent(it -> problems.addAll(it.problems()));
-        problems.addAll(disagreements.getOrDefault(member.name(), List.of()));
+        problems.addAll(disagreements.get(member.name()));
         NodeTable.State known = summary.isPresent() ? NodeTable.State.UP : NodeTable.State.UNKNOWN;
         return new NodeTable.Row(
                 member.label(),

@@ -80,15 +80,14 @@ final class FlowFormatter {
     }
 
     private static String action(Action action) {
-        if (action instanceof Action.Output output) {
-            return "OutputAction{vport: " + output.port() + "}";
-        }
-        if (action instanceof Action.SetTunnel set) {
-            TunnelKey tunnel = set.tunnel();
-            return "SetTunnelAction{id: " + id(tunnel) + ", " + address("src", tunnel.src()) + ", "
-                    + address("dst", tunnel.dst()) + ", ttl: " + tunnel.ttl() + ", df: " + tunnel.dontFragment() + "}";
-        }
-        return action.toString();
+        return switch (action) {
+            case Action.Output output -> "OutputAction{vport: " + output.port() + "}";
+            case Action.SetTunnel(TunnelKey tunnel) ->
+                "SetTunnelAction{id: " + id(tunnel) + ", " + address("src", tunnel.src()) + ", "
+                        + address("dst", tunnel.dst()) + ", ttl: " + tunnel.ttl() + ", df: " + tunnel.dontFragment()
+                        + "}";
+            default -> action.toString();
+        };
     }
 
     private static String id(TunnelKey key) {

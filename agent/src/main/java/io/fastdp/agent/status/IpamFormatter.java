@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Formats the state of address allocation for {@code /status/ipam} and for the report. Pure. */
@@ -18,8 +19,8 @@ public final class IpamFormatter {
 
     /** The part of the ring that one peer owns. */
     private record Share(String nickName, boolean known, long size) {
-        Share plus(AllocatorStatus.Entry entry) {
-            return new Share(nickName, known, size + entry.size());
+        Share plus(Share other) {
+            return new Share(nickName, known, size + other.size());
         }
     }
 
@@ -62,10 +63,7 @@ public final class IpamFormatter {
     private static Map<PeerName, Share> shares(AllocatorStatus status) {
         Map<PeerName, Share> shares = new TreeMap<>();
         for (AllocatorStatus.Entry entry : status.entries()) {
-            shares.put(
-                    entry.peer(),
-                    shares.getOrDefault(entry.peer(), new Share(entry.nickName(), entry.known(), 0))
-                            .plus(entry));
+            shares.merge(entry.peer(), new Share(entry.nickName(), entry.known(), entry.size()), Share::plus);
         }
         return shares;
     }
@@ -143,7 +141,7 @@ public final class IpamFormatter {
         return new IpamReport.Status(
                 works && status.pendingAllocates().isEmpty(),
                 status.summary(),
-                status.pendingReason().filter(any -> works));
+                works ? status.pendingReason() : Optional.empty());
     }
 
     private static IpamReport.Entry entry(AllocatorStatus.Entry entry) {

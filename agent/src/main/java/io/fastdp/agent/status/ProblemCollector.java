@@ -84,9 +84,9 @@ public final class ProblemCollector {
 
     private static void addresses(AllocatorStatus ipam, Optional<Problem> notReadyReason, List<Problem> all) {
         AllocatorStatus.Problems troubles = ipam.problems();
-        troubles.fault()
-                .filter(fault -> notReadyReason.isEmpty())
-                .ifPresent(fault -> all.add(new Problem(ProblemCode.IPAM_UNAVAILABLE, fault)));
+        if (notReadyReason.isEmpty()) {
+            troubles.fault().ifPresent(fault -> all.add(new Problem(ProblemCode.IPAM_UNAVAILABLE, fault)));
+        }
         int clashes = troubles.conflicts().size();
         if (clashes > 0) {
             all.add(new Problem(

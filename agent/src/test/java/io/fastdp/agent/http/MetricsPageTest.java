@@ -24,7 +24,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class MetricsPageTest {
-    static final ProcessMetrics PROCESS = new ProcessMetrics(1, 2, 3, 4, 5, 6, new ProcessMetrics.Usage(7, 8, 9.5, 10));
+    static final ProcessMetrics PROCESS = new ProcessMetrics(1, 2, 3, 4, 5, 6, 7, 8, 9.5, 10);
 
     @Test
     void weaveNetsMetricNamesArePresent() {
@@ -145,7 +145,7 @@ class MetricsPageTest {
 
     @Test
     void thisProcessIsKnown() {
-        ProcessMetrics.Usage now = ProcessMetrics.now(0).usage();
+        ProcessMetrics now = ProcessMetrics.now(0);
 
         assertThat(now.virtual()).isPositive();
         assertThat(now.mostFiles()).isPositive();

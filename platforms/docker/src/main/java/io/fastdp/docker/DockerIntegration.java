@@ -133,17 +133,11 @@ public final class DockerIntegration implements Closeable {
             Threads.start(
                     "fastdp-docker-plugin",
                     () -> LocalSocket.accept(server::accept, call -> host.calls.execute(() -> host.serve(call))));
-            var _ = host.thread.scheduleWithFixedDelay(
-                    () -> host.calls.execute(() -> runBestEffort(host.endpoints::sweep)),
-                    0,
-                    SWEEP_INTERVAL.toMillis(),
-                    TimeUnit.MILLISECONDS);
-            var unusedShares = host.thread.scheduleWithFixedDelay(
-                    () -> runBestEffort(host::acquireShares), 0, 1, TimeUnit.SECONDS);
+            host.every(SWEEP_INTERVAL, () -> host.runInPool(host.endpoints::sweep));
+            host.every(Duration.ofSeconds(1), () -> runBestEffort(host::acquireShares));
             LOG.info("Listening for Docker network plugin calls on {}", CALLS);
         }
-        var unusedSweeps = host.thread.scheduleWithFixedDelay(
-                host.containers::sweep, 0, AllocatorService.TICK.toMillis(), TimeUnit.MILLISECONDS);
+        host.every(AllocatorService.TICK, host.containers::sweep);
         host.events.start();
         return host;
     }
@@ -192,7 +186,7 @@ public final class DockerIntegration implements Closeable {
                 await(this::readNetworks);
                 LOG.info("Watching Docker events at {}", options.api());
                 connectionProblem = Optional.empty();
-                calls.execute(() -> runBestEffort(this::retryFailedStarts));
+                runInPool(this::retryFailedStarts);
                 scheduleStartRetry(); // Docker may not have recorded a failure yet
                 while (true) {
                     DockerApi.Event event = stream.next();
@@ -207,7 +201,9 @@ public final class DockerIntegration implements Closeable {
                 }
                 connectionProblem = Optional.of(line);
                 LockSupport.parkNanos(RECONNECT_DELAY.toNanos());
-                daemon.filter(any -> e instanceof EOFException).ifPresent(this::awaitNextDaemon);
+                if (e instanceof EOFException) {
+                    daemon.ifPresent(this::awaitNextDaemon);
+                }
             }
         }
     }
@@ -234,7 +230,7 @@ public final class DockerIntegration implements Closeable {
 
     private void acquireShares() throws IOException {
         for (Cidr pool : subnets.takeUnshared(endpoints.allocator().status(), self)) {
-            calls.execute(() -> runBestEffort(() -> acquireShare(pool)));
+            runInPool(() -> acquireShare(pool));
         }
     }
 
@@ -298,6 +294,14 @@ public final class DockerIntegration implements Closeable {
         });
     }
 
+    private void every(Duration delay, Runnable task) {
+        var _ = thread.scheduleWithFixedDelay(task, 0, delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void runInPool(Task task) {
+        calls.execute(() -> runBestEffort(task));
+    }
+
     private static void runBestEffort(Task task) {
         try {
             task.run();
@@ -311,7 +315,7 @@ public final class DockerIntegration implements Closeable {
             var _ = thread.schedule(
                     () -> {
                         isStartRetryScheduled.set(false);
-                        calls.execute(() -> runBestEffort(this::retryFailedStarts));
+                        runInPool(this::retryFailedStarts);
                     },
                     START_RETRY_DELAY.toMillis(),
                     TimeUnit.MILLISECONDS);

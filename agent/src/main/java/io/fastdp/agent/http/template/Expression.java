@@ -1,8 +1,9 @@
 package io.fastdp.agent.http.template;
 
+import com.google.common.base.Splitter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /** An expression in a Go template: a literal, a field path or a function call. Immutable. */
 sealed interface Expression {
@@ -20,13 +21,8 @@ sealed interface Expression {
     record FieldPath(boolean fromRoot, List<String> names, String written) implements Expression {
         static FieldPath parse(String path) {
             boolean fromRoot = path.startsWith("$");
-            List<String> names = new ArrayList<>();
-            for (String name : path.substring(fromRoot ? 1 : 0).split("\\.", -1)) {
-                if (!name.isEmpty()) {
-                    names.add(name);
-                }
-            }
-            return new FieldPath(fromRoot, List.copyOf(names), path);
+            List<String> names = Splitter.on('.').omitEmptyStrings().splitToList(path.substring(fromRoot ? 1 : 0));
+            return new FieldPath(fromRoot, names, path);
         }
 
         @Override
@@ -53,15 +49,11 @@ sealed interface Expression {
             }
             return function.apply(values);
         }
-    }
 
-    /** This expression with a pipe's value as its last argument; absent if it takes none. */
-    default Optional<Expression> piped(Expression last) {
-        if (this instanceof Call call) {
-            List<Expression> arguments = new ArrayList<>(call.arguments());
-            arguments.add(last);
-            return Optional.of(new Call(call.function(), List.copyOf(arguments)));
+        /** This call with a pipe's value as its last argument. */
+        Call piped(Expression last) {
+            return new Call(
+                    function, Stream.concat(arguments.stream(), Stream.of(last)).toList());
         }
-        return Optional.empty();
     }
 }

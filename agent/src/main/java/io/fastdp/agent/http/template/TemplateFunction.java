@@ -4,6 +4,7 @@ import io.fastdp.base.json.JsonWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The built-in functions that a Go template for the report may call. */
 enum TemplateFunction {
@@ -19,12 +20,7 @@ enum TemplateFunction {
     PRINTLN;
 
     static Optional<TemplateFunction> named(String name) {
-        for (TemplateFunction function : values()) {
-            if (function.word().equals(name)) {
-                return Optional.of(function);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(values()).filter(each -> each.word().equals(name)).findFirst();
     }
 
     private String word() {

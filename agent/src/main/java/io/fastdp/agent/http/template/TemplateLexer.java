@@ -91,7 +91,7 @@ final class TemplateLexer {
             field();
         } else if (Character.isLetter(c) || c == '_') {
             add(Kind.WORD, wordFrom(position));
-            position += last().text().length();
+            position += tokens.getLast().text().length();
         } else if (digit(c) || (c == '-' && position + 1 < template.length() && digit(template.charAt(position + 1)))) {
             number();
         } else if (c == '|' || c == '(' || c == ')') {
@@ -182,10 +182,6 @@ final class TemplateLexer {
 
     private void add(Kind kind, String text) {
         tokens.add(new Token(kind, text, line));
-    }
-
-    private Token last() {
-        return tokens.getLast();
     }
 
     private static boolean blank(char c) {

@@ -3,7 +3,6 @@ package io.fastdp.agent.http.template;
 import io.fastdp.agent.http.template.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Parses the tokens of a Go template into a syntax tree. Pure; single use. */
 final class TemplateParser {
@@ -109,8 +108,10 @@ final class TemplateParser {
         Expression value = command();
         while (peek().is(Kind.SIGN, "|")) {
             next();
-            Optional<Expression> piped = command().piped(value);
-            value = piped.orElseThrow(() -> error("non executable command in pipeline"));
+            if (!(command() instanceof Expression.Call call)) {
+                throw error("non executable command in pipeline");
+            }
+            value = call.piped(value);
         }
         depth--;
         return value;
