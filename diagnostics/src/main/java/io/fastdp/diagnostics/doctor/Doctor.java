@@ -58,30 +58,15 @@ import java.util.function.Function;
 /**
  * Implements {@code fastdp doctor} for this node: reads the node's state and checks it for faults, whether or not an
  * agent is running. It changes nothing, except that it writes and removes one test file.
+ *
+ * @param agent the agent to query
+ * @param environment where the agent's devices and files are on this host
+ * @param mayCapture whether it may capture the headers of packets from other nodes
  */
-public final class Doctor {
+public record Doctor(NetlinkKernel kernel, StatusSource agent, Environment environment, boolean mayCapture) {
 
     private static final Duration MIN_SCAN = Duration.ofMillis(1500);
     private static final String DROP_COUNTERS = "drop counters";
-
-    private final NetlinkKernel kernel;
-    private final StatusSource agent;
-    private final Environment environment;
-    private final boolean mayCapture;
-
-    /**
-     * Creates a doctor without reading anything.
-     *
-     * @param agent the agent to query
-     * @param environment where the agent's devices and files are on this host
-     * @param mayCapture whether it may capture the headers of packets from other nodes
-     */
-    public Doctor(NetlinkKernel kernel, StatusSource agent, Environment environment, boolean mayCapture) {
-        this.kernel = kernel;
-        this.agent = agent;
-        this.environment = environment;
-        this.mayCapture = mayCapture;
-    }
 
     /**
      * What the doctor needs to know about the host.
@@ -263,11 +248,7 @@ public final class Doctor {
             return nothing;
         }
         boolean ipv6Only = agentReader.responds()
-                ? agentReader
-                        .firstReport()
-                        .flatMap(AgentReport::ipv6)
-                        .filter(Ipv6Range::only)
-                        .isPresent()
+                ? agentReader.firstReport().flatMap(AgentReport::ipv6).stream().anyMatch(Ipv6Range::only)
                 : !pods.isEmpty()
                         && pods.stream()
                                 .allMatch(pod -> Cidr.ipv4(pod.addresses()).isEmpty());

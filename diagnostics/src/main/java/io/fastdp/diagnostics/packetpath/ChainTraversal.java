@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.packetpath;
 
+import com.google.common.collect.Streams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +81,7 @@ final class ChainTraversal<C, R> {
 
     /** Returns the outcome in a base chain if none of the uncertain rules decides. */
     static <C, R> Optional<Outcome<C, R>> lastOutcome(Matcher<C, R> matcher, C baseChain) {
-        return outcomes(matcher, baseChain).stream().reduce((earlier, later) -> later);
+        return Streams.findLast(outcomes(matcher, baseChain).stream());
     }
 
     /** Returns whether the packet may reach the end of the chain, or return from it. */
@@ -102,7 +103,7 @@ final class ChainTraversal<C, R> {
                     case Goto<C> goTo ->
                         // After a goto, the packet returns to the caller of this chain.
                         mayReturn |= walk(goTo.chain(), depth + 1);
-                    default -> mayReturn = true;
+                    case Return<C> _ -> mayReturn = true;
                 }
             }
             if (evaluation.match() == RuleMatchResult.YES && !continues) {

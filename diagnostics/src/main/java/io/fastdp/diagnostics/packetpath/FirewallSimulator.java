@@ -105,7 +105,7 @@ public final class FirewallSimulator {
     public record Refusal(String key, FirewallRuleDescription name, boolean isCertain) {
         /** Converts this to the form in which routing faults are reported. */
         HostFault toFault(String bridge) {
-            return new HostFault(name.program(), "refuses packets (" + name.text() + ")", toDo(bridge), List.of());
+            return new HostFault(name.program(), "refuses packets (" + name.text() + ")", toDo(bridge));
         }
 
         public String toDo(String deviceOrAddress) {
@@ -207,7 +207,7 @@ public final class FirewallSimulator {
 
     private boolean mayMasquerade(SyntheticPacket packet) {
         for (Chain chain : chains(Hook.POSTROUTING, packet)) {
-            NftablesMatcher matcher = matcher(chain, new NftPacketFields(packet, devices), NftPacketFields.host(0));
+            NftablesMatcher matcher = matcher(chain, packet, NftPacketFields.host(0));
             ChainTraversal.outcomes(matcher, chain);
             if (matcher.mayTranslate()) {
                 return true;
@@ -220,7 +220,7 @@ public final class FirewallSimulator {
     public Optional<FirewallRuleDescription> natRule(SyntheticPacket packet) {
         for (Hook hook : List.of(Hook.OUTPUT, Hook.POSTROUTING)) {
             for (Chain chain : chains(hook, packet)) {
-                NftablesMatcher matcher = matcher(chain, new NftPacketFields(packet, devices), NftPacketFields.host(0));
+                NftablesMatcher matcher = matcher(chain, packet, NftPacketFields.host(0));
                 Optional<FirewallRuleDescription> found = ChainTraversal.lastOutcome(matcher, chain)
                         .filter(end -> end.rule().stream().anyMatch(rule -> NatTargets.changes(rule, packet)))
                         .map(end -> FirewallRuleDescription.of(end.chain(), end.rule()));
@@ -244,9 +244,9 @@ public final class FirewallSimulator {
         }
     }
 
-    private NftablesMatcher matcher(Chain chain, NftPacketFields packet, Value mark) {
-        return new NftablesMatcher(
-                rules.chains().getOrDefault(chain.table(), Map.of()), set -> set(chain.table(), set), packet, mark);
+    private NftablesMatcher matcher(Chain chain, SyntheticPacket packet, Value mark) {
+        Map<String, Chain> chains = rules.chains().getOrDefault(chain.table(), Map.of());
+        return new NftablesMatcher(chains, set -> set(chain.table(), set), new NftPacketFields(packet, devices), mark);
     }
 
     /** Returns the rule that is certain to refuse a packet at one of these hooks. */
@@ -298,7 +298,7 @@ public final class FirewallSimulator {
                         || (hook == Hook.PREROUTING
                                 && chain.entry().orElseThrow().priority() < DESTINATION_NAT);
                 SyntheticPacket seen = early ? beforeNat.orElse(packet) : packet;
-                NftablesMatcher matcher = matcher(chain, new NftPacketFields(seen, devices), mark);
+                NftablesMatcher matcher = matcher(chain, seen, mark);
                 List<Outcome<Chain, Rule>> outcomes = ChainTraversal.outcomes(matcher, chain);
                 mark = matcher.mark();
                 List<Outcome<Chain, Rule>> refusing = outcomes.stream()
@@ -335,16 +335,14 @@ public final class FirewallSimulator {
             default -> rules.at(ip, hook.number).stream();
         };
         return found.filter(chain -> !chain.table().name().startsWith(OWN))
-                .filter(chain -> !packet.isReply()
-                        || !chain.entry().filter(Ruleset.Entry::isNat).isPresent())
+                .filter(chain ->
+                        !packet.isReply() || !chain.entry().orElseThrow().isNat())
                 .toList();
     }
 
     private static Stream<Chain> ofDevice(List<Chain> chains, String device) {
         return chains.stream()
-                .filter(chain -> chain.entry()
-                        .filter(entry -> entry.devices().contains(device))
-                        .isPresent());
+                .filter(chain -> chain.entry().orElseThrow().devices().contains(device));
     }
 
     private List<Refusal> ofTrafficControl(Hook hook, SyntheticPacket packet) {

@@ -19,6 +19,11 @@ public record HostFault(String name, String what, String advice, List<String> re
         repair = List.copyOf(repair);
     }
 
+    /** A fault that no single command repairs. */
+    HostFault(String name, String what, String advice) {
+        this(name, what, advice, List.of());
+    }
+
     /** The advice as plain text. */
     public String toDo() {
         return Advice.parse(advice).text();

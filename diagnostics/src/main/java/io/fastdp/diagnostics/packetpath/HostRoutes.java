@@ -79,18 +79,18 @@ public final class HostRoutes {
         HostFault plain = setting(HostFault.HOST, "does not forward", "net.ipv6.conf.all.forwarding", "1");
         Set<String> advertised = new TreeSet<>();
         for (RouteEntry entry : entries(destination)) {
-            Optional<Link> device = entry.link().flatMap(this::link).filter(any -> entry.protocol() == ADVERTISED);
-            if (device.isPresent()
-                    && Sysctl.read("ipv6/conf/" + device.get().name() + "/accept_ra")
-                            .filter("1"::equals)
-                            .isPresent()) {
-                advertised.add(sysctlName("ipv6/conf/" + device.get().name() + "/accept_ra") + "=2");
+            Optional<Link> device = entry.link().flatMap(this::link);
+            if (entry.protocol() == ADVERTISED && device.isPresent()) {
+                String acceptRa = "ipv6/conf/" + device.get().name() + "/accept_ra";
+                if (Sysctl.read(acceptRa).equals(Optional.of("1"))) {
+                    advertised.add(sysctlName(acceptRa) + "=2");
+                }
             }
         }
         String first = advertised.isEmpty()
                 ? "set accept_ra=2 for devices that get routes from router advertisements"
                 : "`sysctl -w " + String.join(" ", advertised) + "`, or this host loses its advertised routes";
-        return Optional.of(new HostFault(plain.name(), plain.what(), first + "; then " + plain.advice(), List.of()));
+        return Optional.of(new HostFault(plain.name(), plain.what(), first + "; then " + plain.advice()));
     }
 
     /**
@@ -105,26 +105,19 @@ public final class HostRoutes {
         }
         String there = answer.isLocal() ? "this host itself" : name(answer.link());
         Optional<RouteMatch> routeMatch = search(question.destination()).find(question);
-        return Optional.of(
-                routeMatch.isPresent()
-                        ? new HostFault(
-                                routeMatch.get().name(),
-                                text().of(routeMatch.get(), this::link) + " routes traffic for " + expected.name()
-                                        + " to " + there,
-                                routeMatch.get().isOfMainTable()
-                                        ? "delete that route"
-                                        : "delete that route, or look up pod addresses in the main table first: ip rule add to"
-                                                + " PODS lookup main priority "
-                                                + Math.max(
-                                                        1,
-                                                        routeMatch.get().rule().priority() - 1),
-                                List.of())
-                        : new HostFault(
-                                HostFault.HOST,
-                                "routes traffic for " + InetAddresses.toAddrString(question.destination()) + " to "
-                                        + there,
-                                "`ip rule` and `ip route show table all` show why",
-                                List.of()));
+        if (routeMatch.isEmpty()) {
+            String what = "routes traffic for " + InetAddresses.toAddrString(question.destination()) + " to " + there;
+            return Optional.of(new HostFault(HostFault.HOST, what, "`ip rule` and `ip route show table all` show why"));
+        }
+        RouteMatch found = routeMatch.get();
+        return Optional.of(new HostFault(
+                found.name(),
+                text().of(found, this::link) + " routes traffic for " + expected.name() + " to " + there,
+                found.isOfMainTable()
+                        ? "delete that route"
+                        : "delete that route, or look up pod addresses in the main table first: ip rule add to"
+                                + " PODS lookup main priority "
+                                + Math.max(1, found.rule().priority() - 1)));
     }
 
     /** Returns whether a device is the container bridge, or a bridge that is joined to it through one of its ports. */
@@ -145,21 +138,17 @@ public final class HostRoutes {
      * routing rule for other traffic.
      */
     Optional<HostFault> unusedDefault(RouteQuestion question) throws IOException {
-        PolicyRouteLookup search = search(question.destination());
-        Optional<RouteMatch> unused = search.unusedDefault();
-        return unused.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new HostFault(
-                        unused.get().name(),
-                        text().of(unused.get(), this::link) + " does not apply to pods, only to "
-                                + text().of(unused.get().rule()),
-                        "to let pods use it: ip rule add from PODS lookup "
-                                + text().table(unused.get()
-                                        .route()
-                                        .orElseThrow()
-                                        .table())
-                                + ", or add a default route to the main table",
-                        List.of()));
+        RouteMatch unused = search(question.destination()).unusedDefault().orElse(null);
+        if (unused == null) {
+            return Optional.empty();
+        }
+        RouteFormatter text = text();
+        return Optional.of(new HostFault(
+                unused.name(),
+                text.of(unused, this::link) + " does not apply to pods, only to " + text.of(unused.rule()),
+                "to let pods use it: ip rule add from PODS lookup "
+                        + text.table(unused.route().orElseThrow().table())
+                        + ", or add a default route to the main table"));
     }
 
     private RouteFormatter text() throws IOException {
@@ -202,8 +191,7 @@ public final class HostRoutes {
             return new HostFault(
                     routeMatch.get().name(),
                     text().of(routeMatch.get(), this::link) + " refuses packets",
-                    "delete it, or insert a rule for pods before it: `ip rule` lists the rules in order",
-                    List.of());
+                    "delete it, or insert a rule for pods before it: `ip rule` lists the rules in order");
         }
         if (routeMatch.isPresent()) {
             Optional<HostFault> reverse =
@@ -211,8 +199,7 @@ public final class HostRoutes {
             return reverse.orElseGet(() -> new HostFault(
                     HostFault.HOST,
                     "refuses packets for " + InetAddresses.toAddrString(question.destination()) + ": " + reason,
-                    "`ip rule` and `ip route show table all` show its routes",
-                    List.of()));
+                    "`ip rule` and `ip route show table all` show its routes"));
         }
         String vrf = incoming.flatMap(search::vrf)
                 .map(found -> " in VRF " + found.name() + ", to which "
@@ -221,8 +208,7 @@ public final class HostRoutes {
         return new HostFault(
                 HostFault.HOST,
                 "has no route to " + InetAddresses.toAddrString(question.destination()) + vrf,
-                "add one: `ip route` lists the routes, `ip rule` the rules that select a table",
-                List.of());
+                "add one: `ip route` lists the routes, `ip rule` the rules that select a table");
     }
 
     private static String perDevice(Link device, String setting) {
@@ -281,8 +267,8 @@ public final class HostRoutes {
                 "drops packets that arrive on " + incoming.name() + " from " + InetAddresses.toAddrString(source);
         if (mode != 0 && back.refusal().isPresent()) {
             HostFault cause = refused(RouteQuestion.to(source), back.refusal().get());
-            return Optional.of(new HostFault(
-                    "rp_filter", drops + ", because replies cannot leave: " + cause, cause.advice(), List.of()));
+            return Optional.of(
+                    new HostFault("rp_filter", drops + ", because replies cannot leave: " + cause, cause.advice()));
         }
         if (mode != STRICT || back.link().equals(incoming.index())) {
             return Optional.empty();
@@ -291,8 +277,7 @@ public final class HostRoutes {
         return Optional.of(new HostFault(
                 "rp_filter",
                 drops + ", because replies would leave through " + name(back.link()) + " (" + setting + "=1)",
-                "`sysctl -w " + setting + "=2` for loose mode, or fix the routes",
-                List.of()));
+                "`sysctl -w " + setting + "=2` for loose mode, or fix the routes"));
     }
 
     private static int number(String setting) throws IOException {

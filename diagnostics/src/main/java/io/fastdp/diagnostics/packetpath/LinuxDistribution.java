@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,21 +62,20 @@ public enum LinuxDistribution {
 
     private static LinuxDistribution parse(String osRelease) {
         boolean version8 = value(osRelease, "VERSION_ID").matches("8(\\..*)?");
-        for (String id : List.of((value(osRelease, "ID") + " " + value(osRelease, "ID_LIKE")).split(" +", -1))) {
-            Optional<LinuxDistribution> family = Optional.ofNullable(
-                    switch (id) {
-                        case "ubuntu" -> UBUNTU;
-                        case "debian" -> DEBIAN;
-                        case "fedora", "rhel", "centos" -> version8 ? RHEL_8 : FEDORA;
-                        case "suse", "opensuse", "sles" -> SUSE;
-                        case "alpine" -> ALPINE;
-                        case "arch" -> ARCH;
-                        // Amazon Linux claims to be like Fedora, but splits its packages differently.
-                        case "amzn" -> UNKNOWN;
-                        default -> null;
-                    });
-            if (family.isPresent()) {
-                return family.get();
+        for (String id : (value(osRelease, "ID") + " " + value(osRelease, "ID_LIKE")).split(" +", -1)) {
+            LinuxDistribution family = switch (id) {
+                case "ubuntu" -> UBUNTU;
+                case "debian" -> DEBIAN;
+                case "fedora", "rhel", "centos" -> version8 ? RHEL_8 : FEDORA;
+                case "suse", "opensuse", "sles" -> SUSE;
+                case "alpine" -> ALPINE;
+                case "arch" -> ARCH;
+                // Amazon Linux claims to be like Fedora, but splits its packages differently.
+                case "amzn" -> UNKNOWN;
+                default -> null;
+            };
+            if (family != null) {
+                return family;
             }
         }
         return UNKNOWN;

@@ -17,7 +17,6 @@ final class NatTargets {
 
     // linux/netfilter/nf_tables.h, nf_tables_compat.h
     private static final int IMMEDIATE_DATA = 2;
-    private static final int TARGET_NAME = 1;
     private static final int TARGET_REVISION = 2;
     private static final int TARGET_INFO = 3;
 
@@ -47,14 +46,13 @@ final class NatTargets {
 
     /** Reads a target of iptables-nft. */
     private static boolean changes(NftExpression target, InetAddress source) {
-        AttributeReader name = AttributeReader.of(target.attributes());
         AttributeReader info = AttributeReader.of(target.attributes());
-        String kind = name.seek(TARGET_NAME) ? name.string() : "";
+        String kind = NftablesMatcher.targetName(target);
         if (!kind.equals("SNAT") || !info.seek(TARGET_INFO)) {
             return OF_DESTINATION.contains(kind);
         }
         // The first address follows the flags, and in revision 0 also the number of ranges (linux/netfilter/nf_nat.h).
-        int at = NftablesMatcher.number(target, TARGET_REVISION).orElse(0) == 0 ? 2 * Integer.BYTES : Integer.BYTES;
+        int at = NftablesMatcher.number(target, TARGET_REVISION, 0) == 0 ? 2 * Integer.BYTES : Integer.BYTES;
         byte[] own = source.getAddress();
         return !Arrays.equals(Arrays.copyOfRange(info.bytes(), at, at + own.length), own);
     }

@@ -12,19 +12,13 @@ import java.util.regex.Pattern;
  * Detects whether systemd-networkd or NetworkManager manages a network device, from their state files in {@code /run}.
  * Immutable.
  */
-public final class NetworkManagerDetector {
+public record NetworkManagerDetector(Path root) {
     public static final String NETWORKD = "systemd-networkd";
     public static final String NETWORK_MANAGER = "NetworkManager";
 
     private static final Path OWN = Path.of("/proc/thread-self/ns/net");
     private static final Path OF_HOST = Path.of("/proc/1/ns/net");
     private static final Pattern CONNECTION = Pattern.compile("(?m)^connection-uuid=(\\S+)$");
-
-    private final Path root;
-
-    public NetworkManagerDetector(Path root) {
-        this.root = root;
-    }
 
     /**
      * Returns whether the calling thread is in the initial network namespace, the only one that these programs manage.

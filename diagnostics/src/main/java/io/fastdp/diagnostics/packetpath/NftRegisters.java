@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.packetpath;
 
+import com.google.common.primitives.Booleans;
 import java.util.Arrays;
 
 /**
@@ -40,12 +41,7 @@ final class NftRegisters {
         }
 
         boolean isKnown() {
-            for (boolean each : known) {
-                if (!each) {
-                    return false;
-                }
-            }
-            return true;
+            return !Booleans.contains(known, false);
         }
 
         /** Returns a slice. Bytes beyond the end are unknown. */
@@ -61,7 +57,7 @@ final class NftRegisters {
 
     private static int at(int register) {
         int at = register < FIRST_SMALL ? (register - 1) * LARGE : (register - FIRST_SMALL) * SMALL;
-        return Math.max(0, Math.min(SIZE, at));
+        return Math.clamp(at, 0, SIZE);
     }
 
     void put(int register, Value value) {

@@ -135,66 +135,49 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
         }
 
         private RuleMatchResult expression(NftExpression each) {
+            return switch (each.name()) {
+                case "counter", "log", "last", "notrack", "dup", "flow_offload" -> RuleMatchResult.YES;
+                // With a source register, the object comes from a map, which may lack the key.
+                case "objref" -> number(each, 3).isPresent() ? RuleMatchResult.MAYBE : RuleMatchResult.YES;
+                case "cmp" -> compare(each);
+                case "range" -> range(each);
+                case "lookup" -> lookup(each);
+                case "match" -> IptablesMatcher.matchExpression(each, packet.packet());
+                default -> execute(each) ? RuleMatchResult.YES : RuleMatchResult.MAYBE;
+            };
+        }
+
+        /** Runs an expression that is no condition. Returns whether its effect is known. */
+        private boolean execute(NftExpression each) {
             switch (each.name()) {
-                case "counter", "log", "last", "notrack", "dup", "flow_offload" -> {
-                    return RuleMatchResult.YES;
-                }
-                case "objref" -> {
-                    // With a source register, the object comes from a map, which may lack the key.
-                    return number(each, 3).isPresent() ? RuleMatchResult.MAYBE : RuleMatchResult.YES;
-                }
-                case "meta" -> {
-                    return meta(each);
-                }
-                case "ct" -> {
-                    number(each, 1)
-                            .ifPresent(to -> registers.put(
-                                    to, packet.connection(number(each, 2).orElse(-1))));
-                }
-                case "payload" -> {
-                    number(each, 1).ifPresent(to -> registers.put(to, payload(each)));
-                }
+                case "meta" -> meta(each);
+                case "ct" -> number(each, 1).ifPresent(to -> registers.put(to, packet.connection(number(each, 2, -1))));
+                case "payload" -> number(each, 1).ifPresent(to -> registers.put(to, payload(each)));
                 case "fib" -> {
-                    boolean isType = number(each, 2).orElse(0) == 3;
-                    int flags = number(each, 3).orElse(0);
+                    boolean isType = number(each, 2, 0) == 3;
+                    int flags = number(each, 3, 0);
                     registers.put(
-                            number(each, 1).orElse(1),
+                            number(each, 1, 1),
                             isType ? packet.addressType((flags & 1) != 0) : Value.unknown(Integer.BYTES));
                 }
                 case "immediate" -> immediate(each);
                 case "bitwise" -> bitwise(each);
                 case "byteorder" -> byteorder(each);
-                case "cmp" -> {
-                    byte[] wanted = data(each, 3);
-                    return compare(
-                            registers.get(number(each, 1).orElse(1), wanted.length),
-                            wanted,
-                            number(each, 2).orElse(0));
-                }
-                case "range" -> {
-                    return range(each);
-                }
-                case "lookup" -> {
-                    return lookup(each);
-                }
                 case "reject" -> verdicts.add(NftVerdict.DROP);
                 case "nat", "masq", "redir", "tproxy" -> translate();
                 case "queue", "fwd" -> {
                     // A user-space program decides, or the packet goes to another device.
                     verdicts.add(NftVerdict.DROP);
                     mayContinue = true;
-                    return RuleMatchResult.MAYBE;
-                }
-                case "match" -> {
-                    return IptablesMatcher.matchExpression(each, packet.packet());
+                    return false;
                 }
                 case "target" -> target(each);
                 default -> {
                     registers.invalidate(); // rate limits, random numbers, sockets, header options
-                    return RuleMatchResult.MAYBE;
+                    return false;
                 }
             }
-            return RuleMatchResult.YES;
+            return true;
         }
 
         private void translate() {
@@ -202,61 +185,62 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
             verdicts.add(NftVerdict.ACCEPT);
         }
 
-        private RuleMatchResult meta(NftExpression each) {
-            int key = number(each, 2).orElse(-1);
+        private void meta(NftExpression each) {
+            int key = number(each, 2, -1);
             Optional<Integer> source = number(each, 3);
             if (source.isEmpty()) {
-                registers.put(number(each, 1).orElse(1), key == MARK ? mark : packet.meta(key));
+                registers.put(number(each, 1, 1), key == MARK ? mark : packet.meta(key));
             } else if (key == MARK) {
                 mark = match == RuleMatchResult.YES
                         ? registers.get(source.get(), Integer.BYTES)
                         : Value.unknown(Integer.BYTES);
             }
-            return RuleMatchResult.YES;
         }
 
         private Value payload(NftExpression each) {
-            return packet.payload(
-                    number(each, 2).orElse(-1),
-                    number(each, 3).orElse(0),
-                    number(each, 4).orElse(1));
+            return packet.payload(number(each, 2, -1), number(each, 3, 0), number(each, 4, 1));
         }
 
         private void immediate(NftExpression each) {
             Optional<NftVerdict> verdict = new NftRule(List.of(each), "").verdict();
             if (verdict.isEmpty()) {
-                registers.put(number(each, 1).orElse(1), Value.of(data(each, 2)));
+                registers.put(number(each, 1, 1), Value.of(data(each, 2)));
             } else if (!verdict.get().equals(NftVerdict.CONTINUE)) {
                 verdicts.add(verdict.get());
             }
         }
 
         private void bitwise(NftExpression each) {
-            int length = number(each, 3).orElse(Integer.BYTES);
-            Value value = registers.get(number(each, 1).orElse(1), length);
+            int length = number(each, 3, Integer.BYTES);
+            Value value = registers.get(number(each, 1, 1), length);
             byte[] mask = Arrays.copyOf(data(each, 4), length);
             byte[] turned = Arrays.copyOf(data(each, 5), length);
-            if (number(each, 6).orElse(0) != 0) {
+            if (number(each, 6, 0) != 0) {
                 value = Value.unknown(length); // shifts, and operations on two registers
             }
             for (int i = 0; i < length; i++) {
                 value.octets[i] = (byte) ((value.octets[i] & mask[i]) ^ turned[i]);
-                value.known[i] |= mask[i] == 0 && number(each, 6).orElse(0) == 0;
+                value.known[i] |= mask[i] == 0 && number(each, 6, 0) == 0;
             }
-            registers.put(number(each, 2).orElse(1), value);
+            registers.put(number(each, 2, 1), value);
         }
 
         private void byteorder(NftExpression each) {
-            int length = number(each, 4).orElse(Integer.BYTES);
-            int size = number(each, 5).orElse(Integer.BYTES);
-            Value value = registers.get(number(each, 1).orElse(1), length);
+            int length = number(each, 4, Integer.BYTES);
+            int size = number(each, 5, Integer.BYTES);
+            Value value = registers.get(number(each, 1, 1), length);
             Value turned = Value.unknown(length);
             for (int i = 0; i < length; i++) {
                 int from = i / size * size + size - 1 - i % size;
                 turned.octets[i] = from < length ? value.octets[from] : 0;
                 turned.known[i] = from < length && value.known[from];
             }
-            registers.put(number(each, 2).orElse(1), turned);
+            registers.put(number(each, 2, 1), turned);
+        }
+
+        private RuleMatchResult compare(NftExpression each) {
+            byte[] wanted = data(each, 3);
+            return compare(registers.get(number(each, 1, 1), wanted.length), wanted, number(each, 2, 0));
         }
 
         private static RuleMatchResult compare(Value value, byte[] wanted, int operation) {
@@ -284,14 +268,13 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
 
         private RuleMatchResult range(NftExpression each) {
             byte[] first = data(each, 3);
-            Value value = registers.get(number(each, 1).orElse(1), first.length);
+            Value value = registers.get(number(each, 1, 1), first.length);
             RuleMatchResult inside = compare(value, first, 5).and(compare(value, data(each, 4), 3));
-            return number(each, 2).orElse(0) == 0 ? inside : inside.not();
+            return number(each, 2, 0) == 0 ? inside : inside.not();
         }
 
         private RuleMatchResult lookup(NftExpression each) {
-            AttributeReader name = AttributeReader.of(each.attributes());
-            Optional<SetContent> set = name.seek(1) ? sets.read(name.string()) : Optional.empty();
+            Optional<SetContent> set = string(each, 1).flatMap(sets::read);
             Optional<Integer> to = number(each, 3);
             boolean isVerdict = to.isPresent() && to.get() == 0;
             if (set.isEmpty()) {
@@ -301,8 +284,7 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
             }
             RuleMatchResult found = RuleMatchResult.NO;
             for (NftElement element : set.get().elements()) {
-                RuleMatchResult one =
-                        holds(element, set.get().fields(), number(each, 2).orElse(1));
+                RuleMatchResult one = holds(element, set.get().fields(), number(each, 2, 1));
                 if (one == RuleMatchResult.NO || (isVerdict && verdicts.size() > MAX_MAP_VERDICTS)) {
                     continue;
                 }
@@ -319,7 +301,7 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
             if (to.isPresent() && !isVerdict) {
                 registers.put(to.get(), Value.unknown(Integer.BYTES * 4));
             }
-            return number(each, 5).orElse(0) == 0 ? found : found.not();
+            return number(each, 5, 0) == 0 ? found : found.not();
         }
 
         /** Returns whether a key matches a set element, which has a range for each field. */
@@ -344,8 +326,7 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
 
         /** Evaluates an xtables target, as iptables-nft writes it. */
         private void target(NftExpression each) {
-            AttributeReader name = AttributeReader.of(each.attributes());
-            switch (name.seek(TARGET_NAME) ? name.string() : "") {
+            switch (targetName(each)) {
                 case "REJECT" -> verdicts.add(NftVerdict.DROP);
                 case "DNAT", "SNAT", "MASQUERADE", "REDIRECT", "NETMAP", "TPROXY" -> translate();
                 case "NFQUEUE" -> {
@@ -365,6 +346,20 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
     static Optional<Integer> number(NftExpression of, int attribute) {
         AttributeReader from = AttributeReader.of(of.attributes());
         return from.seek(attribute) && from.length() == Integer.BYTES ? Optional.of(from.be32()) : Optional.empty();
+    }
+
+    static int number(NftExpression of, int attribute, int ifAbsent) {
+        return number(of, attribute).orElse(ifAbsent);
+    }
+
+    /** The name of an xtables target, such as {@code DNAT}. */
+    static String targetName(NftExpression target) {
+        return string(target, TARGET_NAME).orElse("");
+    }
+
+    private static Optional<String> string(NftExpression of, int attribute) {
+        AttributeReader from = AttributeReader.of(of.attributes());
+        return from.seek(attribute) ? Optional.of(from.string()) : Optional.empty();
     }
 
     /** The value in a nested data attribute of an expression; empty if there is none. */

@@ -23,8 +23,10 @@ import java.util.function.Function;
 /**
  * Formats routes and routing rules as the {@code ip} program prints them, and names the software that created them.
  * Immutable.
+ *
+ * @param tables the names of the routing tables, by number
  */
-final class RouteFormatter {
+record RouteFormatter(Map<Integer, String> tables) {
     private static final int MAIN = 254;
     /** The names of route protocols ({@code RTPROT_*}) that identify who created a route. */
     private static final Map<Integer, String> PROGRAMS = Map.ofEntries(
@@ -39,12 +41,6 @@ final class RouteFormatter {
             Map.entry(187, "IS-IS"),
             Map.entry(188, "OSPF"),
             Map.entry(189, "RIP"));
-
-    private final Map<Integer, String> tables;
-
-    private RouteFormatter(Map<Integer, String> tables) {
-        this.tables = tables;
-    }
 
     /**
      * Reads the names of the routing tables from iproute2's files below this root.
@@ -79,18 +75,12 @@ final class RouteFormatter {
 
     /** Formats the route, or the rule if there is no route, followed by its creator if that is known. */
     String of(RouteMatch routeMatch, Function<LinkIndex, Optional<Link>> links) {
-        Optional<Link> link = routeMatch.route().flatMap(RouteEntry::link).flatMap(links);
-        int table = routeMatch
-                .route()
-                .map(RouteEntry::table)
-                .orElse(routeMatch.rule().table());
-        int protocol = routeMatch
-                .route()
-                .map(RouteEntry::protocol)
-                .orElse(routeMatch.rule().protocol());
-        String owner = owner(protocol, table, link);
-        return routeMatch.route().map(route -> of(route, link)).orElseGet(() -> of(routeMatch.rule()))
-                + (owner.isEmpty() ? "" : " (" + owner + ")");
+        Optional<RouteEntry> route = routeMatch.route();
+        RoutingRule rule = routeMatch.rule();
+        Optional<Link> link = route.flatMap(RouteEntry::link).flatMap(links);
+        String owner = route.map(it -> owner(it.protocol(), it.table(), link))
+                .orElseGet(() -> owner(rule.protocol(), rule.table(), link));
+        return route.map(it -> of(it, link)).orElseGet(() -> of(rule)) + (owner.isEmpty() ? "" : " (" + owner + ")");
     }
 
     String of(RoutingRule rule) {

@@ -51,17 +51,8 @@ public record SyntheticPacket(
 
     /** Returns this packet with an address of this host as its destination. */
     SyntheticPacket toHost(InetAddress host) {
-        return new SyntheticPacket(
-                source,
-                host,
-                protocol,
-                port,
-                in,
-                out,
-                bridged,
-                Sets.union(localAddresses, Set.of(host)),
-                isReply,
-                isTranslated);
+        Set<InetAddress> local = Sets.union(localAddresses, Set.of(host));
+        return new SyntheticPacket(source, host, protocol, port, in, out, bridged, local, isReply, isTranslated);
     }
 
     IpVersion version() {

@@ -116,7 +116,7 @@ final class AgentQueries {
 
     /** The nickname of the destination's node, if that is not in the mesh. Once its endpoints have expired, the ring tells. */
     Optional<String> unreachableNode(TraceContext context) {
-        InetAddress address = context.target().address().getAddress();
+        InetAddress address = context.target().ip();
         if (latest.isEmpty()
                 || context.target().pod().isPresent()
                 || context.host().own().contains(address)
@@ -170,14 +170,14 @@ final class AgentQueries {
         return report.flatMap(AgentReport::ipv6);
     }
 
-    private Optional<PolicyExplanation> explain(String source, String destination, String port, String nat)
+    private Optional<PolicyExplanation> explain(InetAddress source, InetAddress destination, String port, String nat)
             throws CannotTraceException {
         if (trouble.isPresent()) {
             return Optional.empty();
         }
         try {
-            HttpReply reply = agent.get("/policy/explain?json=true&source=" + encoded(source) + "&destination="
-                    + encoded(destination) + "&port=" + encoded(port) + nat);
+            HttpReply reply = agent.get("/policy/explain?json=true&source=" + encoded(source.getHostAddress())
+                    + "&destination=" + encoded(destination.getHostAddress()) + "&port=" + encoded(port) + nat);
             if (reply.status() == 400) {
                 throw new CannotTraceException(reply.body().strip());
             }
@@ -191,7 +191,7 @@ final class AgentQueries {
 
     /** Whether the agent knows that the destination is in a Service range. */
     boolean isService(InetAddress source, InetAddress destination) throws CannotTraceException {
-        return explain(source.getHostAddress(), destination.getHostAddress(), "icmp", DIRECT)
+        return explain(source, destination, "icmp", DIRECT)
                 .flatMap(PolicyExplanation::service)
                 .isPresent();
     }
@@ -199,7 +199,7 @@ final class AgentQueries {
     /** Returns what the API server lists for an address of the pods' range; empty for other addresses, and outside Kubernetes. */
     Optional<PolicyExplanation.End> holderOf(InetAddress source, InetAddress address) throws CannotTraceException {
         return isInRange(address)
-                ? explain(source.getHostAddress(), address.getHostAddress(), "icmp", BY_SERVICE)
+                ? explain(source, address, "icmp", BY_SERVICE)
                         .filter(PolicyExplanation::known)
                         .map(PolicyExplanation::destination)
                 : Optional.empty();
@@ -214,7 +214,7 @@ final class AgentQueries {
 
     /** Returns true if that is unknown. */
     boolean isPodOrNode(InetAddress source, InetAddress address) throws CannotTraceException {
-        return explain(source.getHostAddress(), address.getHostAddress(), "icmp", DIRECT)
+        return explain(source, address, "icmp", DIRECT)
                 .map(answer -> answer.destination().pod().isPresent()
                         || answer.destination().node().isPresent())
                 .orElse(true);
@@ -230,12 +230,8 @@ final class AgentQueries {
      * @param sourceIsHere whether the source pod is on this node
      */
     Policies policies(TracedConnection question, boolean sourceIsHere, Target target) throws CannotTraceException {
-        return policies(
-                question.source(),
-                question,
-                sourceIsHere,
-                target,
-                target.service().isEmpty() ? DIRECT : BY_SERVICE);
+        String nat = target.service().isEmpty() ? DIRECT : BY_SERVICE;
+        return policies(question.source(), question, sourceIsHere, target, nat);
     }
 
     /** Returns the verdict on a connection that this node forwards to another one, with its bridge's address as the source. */
@@ -248,31 +244,27 @@ final class AgentQueries {
             InetAddress source, TracedConnection question, boolean sourceIsHere, Target target, String nat)
             throws CannotTraceException {
         boolean targetIsHere = target.pod().isPresent();
-        Optional<PolicyExplanation> answer = explain(
-                source.getHostAddress(),
-                target.address().getAddress().getHostAddress(),
-                question.portText(target.address().getPort()),
-                nat);
+        Optional<PolicyExplanation> answer =
+                explain(source, target.ip(), question.portText(target.address().getPort()), nat);
         if (answer.isEmpty() || !answer.get().known()) {
             return NONE;
         }
         Optional<String> egress = blocked("egress", answer.get().egress());
         Optional<String> ingress = blocked("ingress", answer.get().ingress());
         Optional<String> here = sourceIsHere ? egress : Optional.empty();
+        String allowedIngress =
+                ingress.isPresent() ? "" : "; " + reason("ingress", answer.get().ingress());
         return new Policies(
                 true,
                 here.or(() -> targetIsHere ? ingress : Optional.empty()),
                 targetIsHere ? Optional.empty() : ingress,
-                reason("egress", answer.get().egress())
-                        + (ingress.isPresent()
-                                ? ""
-                                : "; " + reason("ingress", answer.get().ingress())),
+                reason("egress", answer.get().egress()) + allowedIngress,
                 answer.get().dnsBlocked().map(LogMessageFormatter::singleLine));
     }
 
     /** Says that policies keep a pod from the cluster's DNS server, if they do. */
     Optional<String> dnsBlocked(InetAddress pod) throws CannotTraceException {
-        return explain(pod.getHostAddress(), pod.getHostAddress(), "icmp", DIRECT)
+        return explain(pod, pod, "icmp", DIRECT)
                 .flatMap(PolicyExplanation::dnsBlocked)
                 .map(LogMessageFormatter::singleLine);
     }
@@ -328,9 +320,8 @@ final class AgentQueries {
         // Without a connection, frames to a held peer still use the fast datapath.
         String address = connection
                 .map(ConnectionReport::address)
-                .orElse(router.heldPeer(name)
-                        .map(RouterReport.HeldPeer::address)
-                        .orElse(""));
+                .or(() -> router.heldPeer(name).map(RouterReport.HeldPeer::address))
+                .orElse("");
         InetAddress peer = address.isEmpty()
                 ? InetAddress.getByAddress(new byte[4])
                 : InetAddresses.forString(HostAndPort.fromString(address).getHost());

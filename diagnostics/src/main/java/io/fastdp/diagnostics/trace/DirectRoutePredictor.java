@@ -9,18 +9,8 @@ import io.fastdp.diagnostics.trace.TraceStep.Verdict;
  * Predicts the part of a traced packet's path that is routed directly, from the sender's bridge to the receiver's. Each
  * boolean method returns whether the packet continues. Not thread-safe.
  */
-final class DirectRoutePredictor {
+record DirectRoutePredictor(TraceContext context, PathBuilder path, FirewallDropPredictor filter) {
     private static final String NAME = "direct routing";
-
-    private final TraceContext context;
-    private final PathBuilder path;
-    private final FirewallDropPredictor filter;
-
-    DirectRoutePredictor(TraceContext context, PathBuilder path, FirewallDropPredictor filter) {
-        this.context = context;
-        this.path = path;
-        this.filter = filter;
-    }
 
     /** Says why the packet stays in the tunnel, if direct routing is on. */
     void explainTunnel() {

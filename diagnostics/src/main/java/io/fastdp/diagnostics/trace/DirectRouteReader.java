@@ -29,7 +29,7 @@ final class DirectRouteReader {
         this.host = host;
         this.context = context;
         this.source = context.question().source();
-        this.target = context.target().address().getAddress();
+        this.target = context.target().ip();
     }
 
     /**
@@ -77,7 +77,7 @@ final class DirectRouteReader {
                 && first.filter(hop -> hop.address().equals(target)).isEmpty()) {
             return Optional.of("the sender uses a gateway");
         }
-        Optional<MacAddress> mac = first.filter(hop -> !context.isForService()).flatMap(Hop::mac);
+        Optional<MacAddress> mac = context.isForService() ? Optional.empty() : first.flatMap(Hop::mac);
         if (sets.nodeOf(target, mac).isEmpty()) {
             return Optional.of("the receiver's address is not that of a known container in the allocation range");
         }

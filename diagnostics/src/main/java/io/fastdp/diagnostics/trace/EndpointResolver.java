@@ -141,8 +141,9 @@ final class EndpointResolver {
 
     /** Returns the next hop that a local pod would use for an address. */
     private Optional<TraceContext.Hop> hop(Endpoint from, InetAddress to) throws IOException {
-        Optional<ContainerDevice> pod = from.pod().filter(any -> isSameVersion(from.address(), to));
-        return pod.isPresent() ? HostReader.hop(pod.get(), Optional.empty(), to) : Optional.empty();
+        return from.pod().isPresent() && isSameVersion(from.address(), to)
+                ? HostReader.hop(from.pod().get(), Optional.empty(), to)
+                : Optional.empty();
     }
 
     private static boolean isSameVersion(InetAddress one, InetAddress other) {

@@ -30,15 +30,14 @@ final class FirewallDropPredictor {
     Optional<TraceStep> at(Hook hook, String in, String out, boolean bridged) {
         // Up to the prerouting hook, the destination is still the service's address.
         boolean isBeforeNat = hook == Hook.PREROUTING || hook == Hook.INGRESS || hook == Hook.BRIDGE_PREROUTING;
-        InetSocketAddress to = isBeforeNat
-                ? new InetSocketAddress(
-                        context.question().destination(), context.question().port())
-                : context.target().address();
+        TracedConnection seen = isBeforeNat
+                ? context.question()
+                : context.question().to(context.target().address());
         SyntheticPacket packet = new SyntheticPacket(
-                context.question().source(),
-                to.getAddress(),
-                context.question().protocol(),
-                to.getPort(),
+                seen.source(),
+                seen.destination(),
+                seen.protocol(),
+                seen.port(),
                 in,
                 out,
                 bridged,
@@ -66,19 +65,12 @@ final class FirewallDropPredictor {
 
     /** Evaluates the hooks for a packet that is bridged from port to port. */
     Optional<TraceStep> acrossBridge() {
-        boolean arrivesDirectly =
-                context.source().pod().isEmpty() && context.direct().leg().isPresent();
-        String in = context.source()
-                .pod()
-                .map(ContainerDevice::port)
-                .orElse(
-                        arrivesDirectly
-                                ? DirectRoutingResources.PORT
-                                : context.host().portTo(context.question().source()));
-        String out = context.target()
-                .pod()
-                .map(ContainerDevice::port)
-                .orElse(context.host().portTo(context.target().address().getAddress()));
+        String fromPeer = context.direct().leg().isPresent()
+                ? DirectRoutingResources.PORT
+                : context.host().portTo(context.question().source());
+        String toPeer = context.host().portTo(context.target().ip());
+        String in = context.source().pod().map(ContainerDevice::port).orElse(fromPeer);
+        String out = context.target().pod().map(ContainerDevice::port).orElse(toPeer);
         return at(Hook.BRIDGE_FORWARD, in, out, true)
                 .or(() -> context.host().filtersBridge() ? forwarded(bridge, bridge, true) : Optional.empty())
                 .or(() -> at(Hook.BRIDGE_POSTROUTING, in, out, true));

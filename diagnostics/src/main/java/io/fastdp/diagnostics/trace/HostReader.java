@@ -258,10 +258,9 @@ final class HostReader implements Closeable {
             Map<String, Long> packets = new HashMap<>();
             Optional<Datapath> datapath = odp.datapaths().get(parts.datapath());
             if (datapath.isPresent()) {
-                odp.flows()
-                        .dump(datapath.get().index())
-                        .forEach(
-                                flow -> packets.put(identity(flow), flow.stats().packets()));
+                for (Flow flow : odp.flows().dump(datapath.get().index())) {
+                    packets.put(identity(flow), flow.stats().packets());
+                }
             }
             return Collections.unmodifiableMap(packets);
         } catch (OdpUnavailableException e) {
@@ -295,10 +294,8 @@ final class HostReader implements Closeable {
                 names.put(vport.number(), vport.name());
             }
             return odp.flows().dump(datapath.get().index()).stream()
-                    .filter(flow -> flow.match()
-                            .inPort()
-                            .filter(port -> DeviceNames.DATAPATH_PORT.equals(names.get(port)))
-                            .isPresent())
+                    .filter(flow ->
+                            flow.match().inPort().map(names::get).equals(Optional.of(DeviceNames.DATAPATH_PORT)))
                     .filter(flow -> matches(flow, source.map(ContainerDevice::mac), to, type))
                     .findFirst()
                     .map(flow -> new MatchingFlow(identity(flow), outputs(flow, names)));
@@ -316,11 +313,7 @@ final class HostReader implements Closeable {
                         && (from.isEmpty()
                                 || matchesMasked(
                                         from.get(), key.get().src(), mask.get().src())));
-        return addresses
-                && flow.match()
-                        .key(FlowKey.EtherType.class)
-                        .filter(wanted -> wanted.value() != type)
-                        .isEmpty();
+        return addresses && flow.match().key(FlowKey.EtherType.class).stream().allMatch(it -> it.value() == type);
     }
 
     private static boolean matchesMasked(MacAddress address, MacAddress key, MacAddress mask) {

@@ -42,10 +42,10 @@ record NameStep(EndpointResolver ends, ContainerDirectory directory, AgentQuerie
             if (answer.isPresent() && !(answer.get() instanceof ContainerResolver.NoSuchName)) {
                 return byLookup(text, source, answer.get());
             }
-            throw policyFault(source)
-                    .filter(any -> !InetAddresses.isInetAddress(text))
-                    .map(why -> new CannotTraceException(why + "\n" + unknown.getMessage()))
-                    .orElse(unknown);
+            Optional<String> why = agent.dnsBlocked(source.address());
+            throw why.isEmpty() || InetAddresses.isInetAddress(text)
+                    ? unknown
+                    : new CannotTraceException(why.get() + "\n" + unknown.getMessage());
         }
         return withLookup(text, source, known);
     }
@@ -92,7 +92,7 @@ record NameStep(EndpointResolver ends, ContainerDirectory directory, AgentQuerie
         String start = source.name() + " cannot resolve " + text + ": its name server ";
         if (answer instanceof ContainerResolver.Failed failed) {
             String server = InetAddresses.toAddrString(failed.server());
-            Optional<String> blocked = policyFault(source);
+            Optional<String> blocked = agent.dnsBlocked(source.address());
             if (blocked.isPresent()) {
                 return new Obstacle(Obstacle.Stage.NAME, blocked.get(), PolicyExplanation.ALLOW_DNS);
             }
@@ -125,10 +125,6 @@ record NameStep(EndpointResolver ends, ContainerDirectory directory, AgentQuerie
         } catch (CannotTraceException e) {
             return new Obstacle(symptom.stage(), symptom.what() + ": " + e.getMessage(), symptom.toDo());
         }
-    }
-
-    private Optional<String> policyFault(Endpoint source) throws CannotTraceException {
-        return agent.dnsBlocked(source.address());
     }
 
     /** Returns empty if the text is no domain name, or if the source has no resolver of its own. */

@@ -26,7 +26,7 @@ import java.util.Set;
  * jumps to the chain of a random endpoint, which applies destination NAT. Another map lists the services without
  * endpoints.
  */
-final class NftServices {
+record NftServices(NftNetlink nft, TableName table) {
     /** The name to display. */
     static final String NAME = "nftables";
 
@@ -35,14 +35,6 @@ final class NftServices {
     private static final String NODE_PORTS = "service-nodeports";
     private static final String NO_ENDPOINTS = "no-endpoint-services";
     private static final String NO_ENDPOINT_NODE_PORTS = "no-endpoint-nodeports";
-
-    private final NftNetlink nft;
-    private final TableName table;
-
-    private NftServices(NftNetlink nft, TableName table) {
-        this.nft = nft;
-        this.table = table;
-    }
 
     /** Returns the backends of a service, or empty if there is no such service. */
     static Optional<List<InetSocketAddress>> backends(

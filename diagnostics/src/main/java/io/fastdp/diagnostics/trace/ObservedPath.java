@@ -130,13 +130,14 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
 
     /** Returns the host's device on which a reply arrived that never reached the source pod. */
     Optional<String> lostReplyDevice() {
-        boolean isLost = observations.stream()
-                .noneMatch(each -> each.place().site() == Site.SOURCE && each.kind() == Kind.ANSWER);
+        if (observations.stream().anyMatch(each -> each.place().site() == Site.SOURCE && each.kind() == Kind.ANSWER)) {
+            return Optional.empty();
+        }
         return observations.stream()
-                .filter(each -> isLost && each.kind() == Kind.ANSWER)
-                .filter(each ->
-                        each.place().site() == Site.NODE && !each.place().outgoing())
-                .map(each -> each.place().device())
+                .filter(each -> each.kind() == Kind.ANSWER)
+                .map(Observation::place)
+                .filter(place -> place.site() == Site.NODE && !place.outgoing())
+                .map(CapturePoint::device)
                 .findFirst();
     }
 
@@ -146,7 +147,7 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 .anyMatch(each -> each.kind() == Kind.THERE && !each.sender().equals(question.source()));
     }
 
-    private boolean isSeen(CapturePoint place, Kind kind) {
+    boolean isSeen(CapturePoint place, Kind kind) {
         return observations.stream().anyMatch(each -> each.place().equals(place) && each.kind() == kind);
     }
 

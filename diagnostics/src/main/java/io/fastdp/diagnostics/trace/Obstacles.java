@@ -23,15 +23,17 @@ final class Obstacles {
             throws IOException {
         AgentQueries agent = reader.agent();
         TraceContext context = trace.context();
-        InetAddress backend = context.target().address().getAddress();
+        InetAddress backend = context.target().ip();
         String name = trace.targetName();
         // The agent's DNS server hides the names of other networks, so a failed lookup is only a symptom of the
         // isolation.
         boolean isIsolated = trace.end()
                 .filter(step -> step.name().equals(DecisionSteps.ISOLATION))
                 .isPresent();
-        List<Obstacle> found = new ArrayList<>(
-                lookup.obstacle().filter(any -> !isIsolated).stream().toList());
+        List<Obstacle> found = new ArrayList<>();
+        if (!isIsolated) {
+            lookup.obstacle().ifPresent(found::add);
+        }
         if (!trace.isReached() && context.source().pod().isPresent()) {
             atSource(trace, context.source().pod().get(), kernel).ifPresent(found::add);
         }
@@ -63,16 +65,13 @@ final class Obstacles {
                             "check that kube-proxy runs on this node and reaches the API server, because its rules are outdated"));
         }
         if (trace.outcome() == Trace.Outcome.LOST || trace.outcome() == Trace.Outcome.REJECTED) {
-            trace.losses()
-                    .closedPort()
-                    .ifPresent(port -> found.add(new Obstacle(
-                            isTranslated
-                                            && !port.ports().isEmpty()
-                                            && port.addresses().isEmpty()
-                                    ? Stage.SERVICE
-                                    : Stage.PROGRAM,
-                            port.what(name, context),
-                            port.remedy(context))));
+            trace.losses().closedPort().ifPresent(port -> {
+                boolean isWrongTarget = isTranslated
+                        && !port.ports().isEmpty()
+                        && port.addresses().isEmpty();
+                Stage stage = isWrongTarget ? Stage.SERVICE : Stage.PROGRAM;
+                found.add(new Obstacle(stage, port.what(name, context), port.remedy(context)));
+            });
         }
         if (trace.losses().paused().isPresent()) {
             found.add(new Obstacle(
@@ -107,15 +106,7 @@ final class Obstacles {
         if (trace.observed().isSeen(exit)) {
             return Optional.empty();
         }
-        var packet = new SyntheticPacket(
-                question.source(),
-                question.destination(),
-                question.protocol(),
-                question.port(),
-                "",
-                hop.device(),
-                false,
-                pod.addresses());
+        SyntheticPacket packet = question.firstPacket("", hop.device(), pod.addresses());
         Optional<Obstacle> refusal = pod.call(() -> FirewallSimulator.read(kernel, question.version())
                 .refusal(packet, Hook.OUTPUT, Hook.POSTROUTING, Hook.EGRESS)
                 .map(rule -> new Obstacle(

@@ -42,8 +42,7 @@ final class OverlayPredictor {
             return path.stop("agent", "is not running, and frames for other nodes need it", "start it");
         }
         if (connection.isEmpty()) {
-            String destination =
-                    InetAddresses.toAddrString(context.target().address().getAddress());
+            String destination = InetAddresses.toAddrString(context.target().ip());
             return unclear("agent", context.agent().trouble().orElse("knows no node that has " + destination));
         }
         return send(connection.get());
@@ -66,19 +65,17 @@ final class OverlayPredictor {
         if ((host.hasDatapath() && !byDatapath(connection)) || isBlocked(connection, false)) {
             return false;
         }
+        String how = how(
+                connection.overlay(),
+                connection.encrypted(),
+                connection.peer(),
+                connection.address(),
+                connection.wireGuard());
+        String noTunnel = "; no tunnel to " + context.agent().ownerName() + ": ";
         underlay(
                 connection,
                 true,
-                how(
-                                connection.overlay(),
-                                connection.encrypted(),
-                                connection.peer(),
-                                connection.address(),
-                                connection.wireGuard())
-                        + connection
-                                .whyNoTunnel()
-                                .map(why -> "; no tunnel to " + context.agent().ownerName() + ": " + why)
-                                .orElse(""));
+                how + connection.whyNoTunnel().map(noTunnel::concat).orElse(""));
         for (Relay relay : context.agent().relays()) {
             if (!byRelay(relay)) {
                 return false;
@@ -143,12 +140,8 @@ final class OverlayPredictor {
                 connection.address(),
                 connection.port(),
                 connection.device());
-        Optional<Refusal> rule = context.traffic()
-                .blocked(
-                        underlay,
-                        !connection.isFast(),
-                        connection.encrypted() && !connection.isInWireGuard(),
-                        incoming);
+        boolean isEncrypted = connection.encrypted() && !connection.isInWireGuard();
+        Optional<Refusal> rule = context.traffic().blocked(underlay, !connection.isFast(), isEncrypted, incoming);
         rule.ifPresent(refusal -> path.add(
                 DecisionSteps.underlayBlocked(refusal, context.traffic().port(underlay, incoming))));
         return rule.isPresent();

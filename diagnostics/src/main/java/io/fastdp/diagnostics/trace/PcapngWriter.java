@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -147,9 +148,7 @@ final class PcapngWriter {
             body.putInt(0);
             int length = body.position() + Integer.BYTES;
             body.putInt(length).putInt(Integer.BYTES, length);
-            byte[] octets = new byte[length];
-            body.get(0, octets);
-            return octets;
+            return Arrays.copyOf(body.array(), length);
         }
     }
 }

@@ -79,7 +79,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             this.direct = new DirectRoutePredictor(context, path, filter);
             this.source = context.source();
             this.target = context.target();
-            this.destination = target.address().getAddress();
+            this.destination = target.ip();
         }
 
         PredictedPath depart() {
@@ -175,12 +175,9 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                     hop.address().equals(context.question().destination())
                             ? "the destination is on the same network"
                             : "routed via " + toAddrString(hop.address()));
-            Optional<Link> port = host.link(pod.port());
             path.pass(pod.port(), false, "port of " + host.bridge());
             Optional<Link> bridge = host.link(host.bridge());
-            if (port.isEmpty()
-                    || bridge.isEmpty()
-                    || !port.get().master().equals(Optional.of(bridge.get().index()))) {
+            if (bridge.isEmpty() || !isOnBridge(pod)) {
                 return path.stop(
                         pod.port(), "is not a port of " + host.bridge(), "attach the pod again: fastdp attach");
             }
@@ -195,8 +192,10 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
 
         private boolean isInSameNetwork() {
             IsolatedSubnets subnets = context.agent().isolation();
-            Optional<MacAddress> receiver = resolved(destination)
-                    .filter(any -> subnets.range().isPresent() && !host.own().contains(destination));
+            if (subnets.range().isEmpty() || host.own().contains(destination)) {
+                return true;
+            }
+            Optional<MacAddress> receiver = resolved(destination);
             Optional<Cidr> from = source.pod().flatMap(pod -> subnets.networkOf(pod.mac()));
             Optional<Cidr> to = receiver.flatMap(subnets::networkOf);
             return receiver.isEmpty() || from.equals(to) || path.stop(DecisionSteps.isolated(from, to));
@@ -217,13 +216,11 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         }
 
         private boolean fromHost() {
-            if (!isInSameNetwork()
-                    || !translate()
-                    || !path.passes(filter.at(
-                            Hook.OUTPUT, "", host.hop().map(Hop::device).orElse(""), false))) {
-                return false;
-            }
-            return routed("", true);
+            String device = host.hop().map(Hop::device).orElse("");
+            return isInSameNetwork()
+                    && translate()
+                    && path.passes(filter.at(Hook.OUTPUT, "", device, false))
+                    && routed("", true);
         }
 
         private boolean fromOutside(String device) {
@@ -249,10 +246,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             boolean staysOnBridge =
                     host.hop().filter(hop -> hop.device().equals(host.bridge())).isPresent();
             boolean isIpvs = target.service().equals(IpvsServices.NAME);
-            boolean isBridged = staysOnBridge
-                    && host.filtersBridge()
-                    && !isIpvs
-                    && !target.service().isEmpty();
+            boolean isBridged = staysOnBridge && host.filtersBridge() && !isIpvs && context.isForService();
             if (!isBridged) {
                 path.pass(host.bridge(), false, "to this host's network stack");
             }
@@ -281,7 +275,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return path.stop(DecisionSteps.noEndpoints(
                         target.service(), source.outside().isPresent()));
             }
-            if (!target.service().isEmpty()) {
+            if (context.isForService()) {
                 path.add(DecisionSteps.translated(target, context.question()));
             }
             return true;
@@ -406,10 +400,14 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                     .findFirst();
         }
 
-        private boolean hasPort(ContainerDevice pod) {
-            boolean isPort = host.link(pod.port())
+        private boolean isOnBridge(ContainerDevice pod) {
+            return host.link(pod.port())
                     .flatMap(Link::master)
                     .equals(host.link(host.bridge()).map(Link::index));
+        }
+
+        private boolean hasPort(ContainerDevice pod) {
+            boolean isPort = isOnBridge(pod);
             if (!pod.isRunning() || !isPort) {
                 String what =
                         isPort ? "is down, or " + pod.device() + " in the pod is" : "is not a port of " + host.bridge();

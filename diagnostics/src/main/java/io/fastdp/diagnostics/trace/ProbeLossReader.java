@@ -14,7 +14,6 @@ import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,14 +85,10 @@ final class ProbeLossReader {
 
     private static Optional<String> nameOf(ContainerDevice pod, TraceContext context) {
         Predicate<ContainerDevice> isSame = other -> other.namespace().equals(pod.namespace());
-        return context.target()
-                .pod()
-                .filter(isSame)
-                .map(any -> context.target().name())
-                .or(() -> context.source()
-                        .pod()
-                        .filter(isSame)
-                        .map(any -> context.source().name()));
+        if (context.target().pod().filter(isSame).isPresent()) {
+            return Optional.of(context.target().name());
+        }
+        return context.source().pod().filter(isSame).map(_ -> context.source().name());
     }
 
     /** A counter does not say whose packet was lost, so the port or the route must show that it concerns the probe. */
@@ -111,24 +106,11 @@ final class ProbeLossReader {
 
     /** Evaluates the container's own firewall, in its namespace. */
     private Optional<Loss> refusal(ContainerDevice pod, TraceContext context) throws IOException {
-        InetSocketAddress to = context.target().address();
-        SyntheticPacket packet = new SyntheticPacket(
-                context.question().source(),
-                to.getAddress(),
-                context.question().protocol(),
-                to.getPort(),
-                pod.device(),
-                "",
-                false,
-                pod.addresses());
+        Target target = context.target();
+        SyntheticPacket packet = context.question().to(target.address()).firstPacket(pod.device(), "", pod.addresses());
         return FirewallSimulator.read(kernel, context.question().version())
                 .refusal(packet, Hook.INGRESS, Hook.PREROUTING, Hook.INPUT)
                 .map(rule -> new Loss(
-                        LossCause.FIREWALL_RULE,
-                        context.target().name(),
-                        rule.name().text(),
-                        List.of(),
-                        1,
-                        false));
+                        LossCause.FIREWALL_RULE, target.name(), rule.name().text(), List.of(), 1, false));
     }
 }

@@ -39,13 +39,12 @@ record RemoteTrace(
         static Row of(TraceStep step, ObservedPath observed, Span span) {
             boolean isSeen = step.place().filter(observed::isSeen).isPresent();
             // A rule or device also counts the drops of other traffic.
-            Optional<Count> count = span.at(step, isSeen)
-                    .map(all -> all.dropped()
-                            ? new Count(
-                                    Math.min(
-                                            all.packets(), observed.lostCopies().orElse(all.packets())),
-                                    true)
-                            : all);
+            Optional<Count> count = span.at(step, isSeen);
+            if (count.filter(Count::dropped).isPresent()) {
+                long all = count.get().packets();
+                count = Optional.of(
+                        new Count(Math.min(all, observed.lostCopies().orElse(all)), true));
+            }
             return new Row(
                     step, isSeen, step.place().filter(observed::isReplySeen).isPresent(), count);
         }

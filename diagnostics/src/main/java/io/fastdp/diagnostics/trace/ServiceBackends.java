@@ -43,8 +43,7 @@ record ServiceBackends(String mechanism, List<Result> rules, List<InetSocketAddr
         if (mapped.isPresent()) {
             return mapped;
         }
-        SyntheticPacket packet = new SyntheticPacket(
-                question.source(), question.destination(), question.protocol(), question.port(), entry, "", false, own);
+        SyntheticPacket packet = question.firstPacket(entry, "", own);
         List<Result> ends = rules.evaluate("nat", entry.isEmpty() ? "OUTPUT" : "PREROUTING", packet).stream()
                 .filter(end ->
                         end.verdict() == Verdict.TRANSLATED && end.target().isPresent())

@@ -30,13 +30,12 @@ final class SocketFilterBuilder {
      * @param outer the IP versions that the underlay uses
      */
     static List<Integer> innerOffsets(Collection<IpVersion> outer) {
-        return Stream.concat(
-                        Stream.of(0),
-                        outer.stream()
-                                .flatMap(version -> Stream.of(VXLAN_HEADER, SLEEVE_HEADER)
-                                        .map(overlay ->
-                                                version.headerLength() + UDP_HEADER + overlay + ETHERNET_HEADER)))
-                .toList();
+        List<Integer> offsets = new ArrayList<>(List.of(0));
+        for (IpVersion version : outer) {
+            int headers = version.headerLength() + UDP_HEADER + ETHERNET_HEADER;
+            offsets.addAll(List.of(headers + VXLAN_HEADER, headers + SLEEVE_HEADER));
+        }
+        return offsets;
     }
 
     private final List<List<Condition>> groups = new ArrayList<>();
@@ -90,12 +89,10 @@ final class SocketFilterBuilder {
                 .max()
                 .orElse(0)));
         SocketFilter.Writer program = new SocketFilter.Writer().drop();
-        for (int i = groups.size() - 1; i >= 0; i--) {
+        for (List<Condition> all : groups.reversed()) {
             int next = program.here();
             program.accept();
-            List<Condition> all = groups.get(i);
-            for (int j = all.size() - 1; j >= 0; j--) {
-                Condition each = all.get(j);
+            for (Condition each : all.reversed()) {
                 switch (each.octets()) {
                     case 1 -> program.requireIpOctet(each.offset(), each.value(), next);
                     case 2 -> program.requireIpHalf(each.offset(), each.value(), next);

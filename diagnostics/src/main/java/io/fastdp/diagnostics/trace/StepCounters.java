@@ -184,7 +184,7 @@ record StepCounters(
     private Optional<Long> value(Counter counter) {
         return switch (counter.kind()) {
             case RULE -> rules.packets(counter.name());
-            case FIREWALL -> traffic.packets(counter.name());
+            case FIREWALL -> traffic.filter().packets(counter.name());
             default -> Optional.ofNullable(values.get(counter));
         };
     }

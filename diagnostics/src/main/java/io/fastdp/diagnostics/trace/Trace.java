@@ -83,21 +83,14 @@ public record Trace(
                 .pod()
                 .filter(pod -> !pod.addresses().contains(context.question().source()))
                 .isPresent();
-        return observed.observations().stream()
-                .filter(each -> isOtherNetwork && outcome() == Outcome.LOST && each.kind() == Kind.THERE)
-                .filter(each -> each.place().site() == Site.NODE
-                        && each.place().outgoing()
-                        && !observed.isMasqueraded(context.question()))
-                .map(each -> each.place().device())
-                .filter(device -> context.host()
-                        .hop()
-                        .filter(hop -> hop.device().equals(device))
-                        .isPresent())
-                .filter(device -> context.host()
-                        .link(device)
-                        .filter(link -> link.isOfKind("bridge"))
-                        .isEmpty())
-                .findFirst();
+        if (!isOtherNetwork || outcome() != Outcome.LOST || observed.isMasqueraded(context.question())) {
+            return Optional.empty();
+        }
+        return context.host()
+                .hop()
+                .map(TraceContext.Hop::device)
+                .filter(device -> observed.isSeen(new CapturePoint(Site.NODE, device, true), Kind.THERE))
+                .filter(device -> context.host().link(device).stream().noneMatch(link -> link.isOfKind("bridge")));
     }
 
     /** What happened to the probe. */
@@ -148,7 +141,8 @@ public record Trace(
                 && !context.question().expectsReply()
                 && remote.filter(RemoteTrace::hasResult).isEmpty()
                 && predicted.arrives() != Verdict.STOPS
-                && lastPlace().filter(observed::isSeen).isPresent();
+                && !predicted.places().isEmpty()
+                && observed.isSeen(predicted.places().getLast());
         return leaves ? Outcome.LEFT : Outcome.LOST;
     }
 
@@ -168,7 +162,7 @@ public record Trace(
 
     /** Returns whether the destination has sent a refusal, and not a firewall or router that may use the same address. */
     private boolean isFromDestination(Observation refusal) {
-        InetAddress backend = context.target().address().getAddress();
+        InetAddress backend = context.target().ip();
         // An outside client gets all refusals from this node's address, so their origin shows only before NAT.
         boolean isTranslated = context.source().outside().isPresent() && context.isForService();
         boolean hasItsAddress = isTranslated
@@ -182,11 +176,6 @@ public record Trace(
         return hasItsAddress
                 && !context.isForServiceWithoutEndpoints()
                 && (hasArrived() || (context.target().pod().isEmpty() && isLikeClosedPort && !isStoppedByRule()));
-    }
-
-    private Optional<CapturePoint> lastPlace() {
-        List<CapturePoint> places = predicted.places();
-        return places.isEmpty() ? Optional.empty() : Optional.of(places.get(places.size() - 1));
     }
 
     private boolean hasArrived() {
@@ -216,14 +205,13 @@ public record Trace(
 
     /** Returns why the destination's own kernel discards a probe that has arrived. */
     Optional<Loss> discarded() {
-        return losses.atDestination().stream()
-                .findFirst()
-                .filter(any -> outcome() == Outcome.ARRIVED || outcome() == Outcome.REFUSED_BY_END);
+        boolean hasArrived = outcome() == Outcome.ARRIVED || outcome() == Outcome.REFUSED_BY_END;
+        return hasArrived ? losses.atDestination().stream().findFirst() : Optional.empty();
     }
 
     /** Returns where the destination listens instead. Its firewall may redirect the port, so the probe must be refused too. */
     Optional<ClosedPort> closedPort() {
-        return losses.closedPort().filter(any -> outcome() == Outcome.REFUSED_BY_END);
+        return outcome() == Outcome.REFUSED_BY_END ? losses.closedPort() : Optional.empty();
     }
 
     /** Returns the losses on the path that are not known to be the probe's. */
@@ -240,7 +228,7 @@ public record Trace(
                 || discarded().isPresent()
                 || (agrees() && end().isPresent())
                 || unreachableNode.isPresent();
-        return otherLosses().stream().findFirst().filter(any -> !isExplained);
+        return isExplained ? Optional.empty() : otherLosses().stream().findFirst();
     }
 
     /** Returns the round-trip time, or zero if there was no reply. */

@@ -70,9 +70,7 @@ record TraceContext(
 
     /** Returns whether the requested destination is a service without endpoints. */
     boolean isForServiceWithoutEndpoints() {
-        return !target.service().isEmpty()
-                && target.backends().isEmpty()
-                && target.address().getAddress().equals(question.destination());
+        return isForService() && target.backends().isEmpty() && target.ip().equals(question.destination());
     }
 
     /** Returns the local pods at which the packet may arrive. A service chooses one for each connection. */
@@ -138,7 +136,11 @@ record TraceContext(
             String rule,
             List<InetSocketAddress> backends,
             Optional<ContainerDevice> pod,
-            Optional<Hop> returnHop) {}
+            Optional<Hop> returnHop) {
+        InetAddress ip() {
+            return address.getAddress();
+        }
+    }
 
     /**
      * The state of this host.
@@ -323,6 +325,6 @@ record TraceContext(
             Optional<String> dnsBlocked) {}
 
     Optional<MacAddress> destinationMac() {
-        return Optional.ofNullable(host.neighbours().get(target.address().getAddress()));
+        return Optional.ofNullable(host.neighbours().get(target.ip()));
     }
 }

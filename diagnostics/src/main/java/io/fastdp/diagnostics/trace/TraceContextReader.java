@@ -115,12 +115,17 @@ final class TraceContextReader implements Closeable {
         if (source.pod().isEmpty()) {
             return source;
         }
-        return HostReader.hop(source.pod().get(), Optional.empty(), destination.address())
-                .filter(hop -> ends.interfacesOf(source.pod().get())
-                        .noneMatch(each -> each.device().equals(hop.device())))
+        return hopOutsideNetwork(source.pod().get(), destination)
                 .flatMap(TraceContext.Hop::source)
                 .map(address -> new Endpoint(source.name(), address, source.pod()))
                 .orElse(source);
+    }
+
+    /** Returns a pod's next hop, if it leaves through an interface that is not fastdp's. */
+    private Optional<TraceContext.Hop> hopOutsideNetwork(ContainerDevice pod, Endpoint destination) throws IOException {
+        return HostReader.hop(pod, Optional.empty(), destination.address())
+                .filter(hop ->
+                        ends.interfacesOf(pod).noneMatch(each -> each.device().equals(hop.device())));
     }
 
     /** Refuses a destination that a pod of a secondary network reaches over the primary network, such as a Service. */
@@ -129,10 +134,7 @@ final class TraceContextReader implements Closeable {
             return;
         }
         ContainerDevice pod = source.pod().get();
-        Optional<String> other = HostReader.hop(pod, Optional.empty(), destination.address())
-                .map(TraceContext.Hop::device)
-                .filter(device ->
-                        ends.interfacesOf(pod).noneMatch(each -> each.device().equals(device)));
+        Optional<String> other = hopOutsideNetwork(pod, destination).map(TraceContext.Hop::device);
         if (other.isPresent() && destination.pod().isEmpty()) {
             throw new CannotTraceException(
                     source.name() + " reaches " + InetAddresses.toAddrString(destination.address())
@@ -161,7 +163,7 @@ final class TraceContextReader implements Closeable {
         FirewallSimulator rules = FirewallSimulator.readWithServices(host.kernel(), question.version());
         Optional<OutsideClient> outside = source.pod().isEmpty() ? outsideClient(question.source()) : Optional.empty();
         Target target = target(question, source, outside, destination, rules, chosen);
-        InetAddress address = target.address().getAddress();
+        InetAddress address = target.ip();
         if (outside.isPresent() && target.service().isEmpty() && !own.contains(address)) {
             throw new CannotTraceException(
                     InetAddresses.toAddrString(question.source())
@@ -202,10 +204,8 @@ final class TraceContextReader implements Closeable {
 
     /** The policies of another node see the address to which this node masquerades an outside client. */
     private TraceContext.Policies policiesFromOutside(TracedConnection question, Target target) throws IOException {
-        Optional<InetAddress> bridge = host.hop(target.address().getAddress()).flatMap(TraceContext.Hop::source);
-        return target.pod().isEmpty()
-                        && bridge.isPresent()
-                        && !own.contains(target.address().getAddress())
+        Optional<InetAddress> bridge = host.hop(target.ip()).flatMap(TraceContext.Hop::source);
+        return target.pod().isEmpty() && bridge.isPresent() && !own.contains(target.ip())
                 ? agent.policiesOfForwarded(bridge.get(), question, target)
                 : agent.policies(question, false, target);
     }
@@ -234,7 +234,7 @@ final class TraceContextReader implements Closeable {
     /** Updates the facts after a reply arrived on a device of this host but did not reach the source pod. */
     TraceContext withReplyOn(TraceContext context, String device) throws IOException {
         return context.with(host.withReplyOn(
-                context.host(), context.question(), context.target().address().getAddress(), device));
+                context.host(), context.question(), context.target().ip(), device));
     }
 
     /**

@@ -1,8 +1,11 @@
 package io.fastdp.diagnostics.trace;
 
+import io.fastdp.diagnostics.packetpath.SyntheticPacket;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.netlink.IpVersion;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Set;
 
 /**
  * The connection that the user wants to trace: its addresses, protocol and port. Immutable.
@@ -20,6 +23,16 @@ public record TracedConnection(InetAddress source, InetAddress destination, int 
 
     String portText(int other) {
         return protocol == IpProtocols.ICMP ? "icmp" : other + (protocol == IpProtocols.TCP ? "/tcp" : "/udp");
+    }
+
+    /** Describes the packet that opens the connection, as it is routed between these devices. */
+    SyntheticPacket firstPacket(String in, String out, Set<InetAddress> localAddresses) {
+        return new SyntheticPacket(source, destination, protocol, port, in, out, false, localAddresses);
+    }
+
+    /** Returns the connection after its destination has been translated. */
+    TracedConnection to(InetSocketAddress backend) {
+        return new TracedConnection(source, backend.getAddress(), protocol, backend.getPort());
     }
 
     IpVersion version() {

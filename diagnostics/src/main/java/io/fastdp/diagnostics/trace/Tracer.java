@@ -32,8 +32,16 @@ import java.util.random.RandomGenerator;
 /**
  * Implements {@code fastdp trace}: predicts a packet's path, sends a probe packet, and records where it is seen on this
  * node and on the destination's node. Confined to one thread.
+ *
+ * @param defaults the default device names, unless the agent reports others
+ * @param random generates the probe's mark and source port
  */
-public final class Tracer {
+public record Tracer(
+        NetlinkKernel kernel,
+        Agent agent,
+        ContainerDirectory directory,
+        HostResourceNames defaults,
+        RandomGenerator random) {
     /** How long to wait for the probe and its reply. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -49,31 +57,6 @@ public final class Tracer {
 
     private static final CompletableFuture<Optional<RemoteTrace>> NO_REMOTE =
             CompletableFuture.completedFuture(Optional.empty());
-
-    private final NetlinkKernel kernel;
-    private final Agent agent;
-    private final ContainerDirectory directory;
-    private final HostResourceNames defaults;
-    private final RandomGenerator random;
-
-    /**
-     * Creates a tracer.
-     *
-     * @param defaults the default device names, unless the agent reports others
-     * @param random generates the probe's mark and source port
-     */
-    public Tracer(
-            NetlinkKernel kernel,
-            Agent agent,
-            ContainerDirectory directory,
-            HostResourceNames defaults,
-            RandomGenerator random) {
-        this.kernel = kernel;
-        this.directory = directory;
-        this.agent = agent;
-        this.defaults = defaults;
-        this.random = random;
-    }
 
     /** Fails with a message for the operator unless this process may send a probe. */
     public static void requirePrivilege() throws IOException {
@@ -171,8 +154,7 @@ public final class Tracer {
                     observed,
                     new Span(before, after),
                     ends ? Optional.empty() : remoteTrace,
-                    reader.agent()
-                            .fixedPods(from.address(), known.target().address().getAddress()),
+                    reader.agent().fixedPods(from.address(), known.target().ip()),
                     guestAt(reader, known),
                     reader.agent().unreachableNode(known),
                     losses.read(known, observed)
@@ -188,22 +170,14 @@ public final class Tracer {
     }
 
     private Trace traceQuery(String source, InetAddress nameServer, Stopwatch reading) throws IOException {
-        return trace(
-                source,
-                InetAddresses.toAddrString(nameServer),
-                IpProtocols.UDP,
-                ContainerResolver.DNS_PORT,
-                0,
-                reading);
+        String server = InetAddresses.toAddrString(nameServer);
+        return trace(source, server, IpProtocols.UDP, ContainerResolver.DNS_PORT, 0, reading);
     }
 
     /** Whether the host has masqueraded a probe, which therefore takes the tunnel. */
     private static boolean leavesDirectRoute(TraceContext context, ObservedPath observed) {
         return observed.isMasqueraded(context.question())
-                && context.direct()
-                        .leg()
-                        .filter(leg -> !leg.evenIfMasqueraded())
-                        .isPresent();
+                && context.direct().leg().stream().anyMatch(leg -> !leg.evenIfMasqueraded());
     }
 
     private static Optional<GuestReport> guestAt(TraceContextReader reader, TraceContext context) {
@@ -219,7 +193,7 @@ public final class Tracer {
             throws CannotTraceException {
         TracedConnection question = trace.context().question();
         if (!trace.isReached()
-                && trace.context().target().service().isEmpty()
+                && !trace.context().isForService()
                 && (isNamedAsService || reader.agent().isService(question.source(), question.destination()))) {
             String what = trace.destinationName() + " is in a Service range, but this node has no rule for "
                     + question.portText() + " there";
@@ -278,12 +252,7 @@ public final class Tracer {
                     again.observed().translated(context.question()).equals(first.translated(context.question()));
             return isSameBackend ? again : new Attempt(first.withEncryptedOf(again.observed()), NO_REMOTE);
         }
-        InetSocketAddress backend = context.target().address();
-        ProbePacket probe = probe(new TracedConnection(
-                context.question().source(),
-                backend.getAddress(),
-                context.question().protocol(),
-                backend.getPort()));
+        ProbePacket probe = probe(context.question().to(context.target().address()));
         Attempt second = send(context, probe, TIMEOUT, readTime);
         // The first capture did not know the backend's node, by whose address encrypted packets are recognised.
         return new Attempt(first.withEncryptedOf(second.observed()), second.remote());

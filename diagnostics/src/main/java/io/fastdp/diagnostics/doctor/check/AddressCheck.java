@@ -40,8 +40,8 @@ final class AddressCheck implements Check {
         findings.addAll(UnreachableRangeOwners.of(readings.agent()));
         // The agent reports the lost ranges until it exits. The merge is complete once no other node owns an address
         // that is in use here.
-        if (ipam.filter(it -> !it.strays().isEmpty()).isPresent() && clashes.isEmpty()) {
-            losingRanges.stream().findFirst().ifPresent(range -> findings.add(split(range)));
+        if (!losingRanges.isEmpty() && !ipam.orElseThrow().strays().isEmpty() && clashes.isEmpty()) {
+            findings.add(split(losingRanges.getFirst()));
         }
         blockedRequests(readings).ifPresent(findings::add);
         return findings;
@@ -133,15 +133,14 @@ final class AddressCheck implements Check {
         List<String> waiting = pending(readings.agent().report()).stream()
                 .filter(before::contains)
                 .toList();
-        return waiting.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Finding(
-                                Severity.ERROR,
-                                waiting.size() + " address requests are blocked, so containers cannot start",
-                                Optional.empty(),
-                                "run `fastdp status ipam` to see which nodes they are waiting for",
-                                waiting,
-                                List.of())
-                        .about("blocked requests"));
+        if (waiting.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Finding.of(
+                        Severity.ERROR,
+                        waiting.size() + " address requests are blocked, so containers cannot start",
+                        "run `fastdp status ipam` to see which nodes they are waiting for",
+                        waiting.toArray(String[]::new))
+                .about("blocked requests"));
     }
 }

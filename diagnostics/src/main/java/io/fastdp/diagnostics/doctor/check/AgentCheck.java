@@ -34,9 +34,6 @@ final class AgentCheck implements Check {
             ProblemCode.NO_PEER_REACHABLE,
             ProblemCode.VXLAN_NOT_RECEIVED);
 
-    private static final Set<ProblemCode> ABOUT_SERVICES =
-            Set.of(ProblemCode.SERVICE_ADDRESS_IN_USE, ProblemCode.SERVICE_RANGE_COVERS_PODS);
-
     private static final Map<ProblemCode, String> WARNING_ADVICE = Map.ofEntries(
             Map.entry(
                     ProblemCode.PACKET_LOSS,
@@ -224,25 +221,28 @@ final class AgentCheck implements Check {
                             RESTART_ADVICE,
                             problem.text()));
                 }
-            } else if (ABOUT_SERVICES.contains(problem.code())) {
-                findings.add(Finding.of(
-                                Severity.ERROR,
-                                problem.text(),
-                                "see docs/reference/kubernetes.md#services-inside-the-address-range")
-                        .identifiedBy(problem.key()));
-            } else if (WARNING_ADVICE.containsKey(problem.code())) {
-                findings.add(Finding.of(Severity.WARNING, problem.text(), WARNING_ADVICE.get(problem.code()))
-                        .identifiedBy(problem.key()));
             } else if (!DIAGNOSED_ELSEWHERE.contains(problem.code())) {
-                boolean devices = problem.code() == ProblemCode.DEVICES_CHANGED;
-                findings.add(Finding.of(
-                                devices ? Severity.CRITICAL : Severity.ERROR,
-                                problem.text(),
-                                devices
-                                        ? "find and stop that program; the agent reverts its changes"
-                                        : "see the agent's log: `journalctl -u fastdp`, or `kubectl logs` on Kubernetes")
-                        .identifiedBy(problem.key()));
+                findings.add(toFinding(problem).identifiedBy(problem.key()));
             }
         }
+    }
+
+    private static Finding toFinding(Problem problem) {
+        String text = problem.text();
+        String advice = WARNING_ADVICE.get(problem.code());
+        if (advice != null) {
+            return Finding.of(Severity.WARNING, text, advice);
+        }
+        return switch (problem.code()) {
+            case SERVICE_ADDRESS_IN_USE, SERVICE_RANGE_COVERS_PODS ->
+                Finding.of(Severity.ERROR, text, "see docs/reference/kubernetes.md#services-inside-the-address-range");
+            case DEVICES_CHANGED ->
+                Finding.of(Severity.CRITICAL, text, "find and stop that program; the agent reverts its changes");
+            default ->
+                Finding.of(
+                        Severity.ERROR,
+                        text,
+                        "see the agent's log: `journalctl -u fastdp`, or `kubectl logs` on Kubernetes");
+        };
     }
 }

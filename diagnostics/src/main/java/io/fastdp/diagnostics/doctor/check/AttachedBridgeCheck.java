@@ -67,10 +67,10 @@ public final class AttachedBridgeCheck implements Check {
         Map<String, String> refusals = new HashMap<>();
         for (Link bridge : bridges) {
             Pattern others = Pattern.compile(DROP_FROM_OTHER_DEVICES.formatted(Pattern.quote(bridge.name())));
-            Optional<String> rule = lines.stream()
-                    .filter(line -> others.matcher(line).matches())
-                    .findFirst();
-            rule.ifPresent(line -> refusals.put(bridge.name(), line));
+            lines.stream()
+                    .filter(others.asMatchPredicate())
+                    .findFirst()
+                    .ifPresent(line -> refusals.put(bridge.name(), line));
         }
         return refusals;
     }

@@ -40,7 +40,6 @@ public final class Checks {
     public static List<Finding> advice(AgentReport report, List<PodInterfaceSnapshot> pods) {
         List<Finding> notes = new ArrayList<>();
         EspOffloadAdvice.note(report, EspOffloadAdvice::kernelLacks).ifPresent(notes::add);
-        notes.addAll(AdmissionAdvice.notes(report));
         notes.addAll(SecurityAdvice.notes(report, pods));
         return notes;
     }

@@ -6,6 +6,7 @@ import io.fastdp.diagnostics.doctor.finding.Finding.Severity;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.IpamReport;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
 import java.util.List;
 import java.util.Optional;
@@ -30,13 +31,11 @@ final class ClusterCidrCheck implements Check {
 
     private static Optional<IpPrefix> podRange(NodeReadings readings, boolean ipv6) {
         Optional<Ipv6Range> derived = readings.agent().report().flatMap(AgentReport::ipv6);
-        return readings.agent()
-                .ipam()
-                .map(IpamReport::range)
-                .flatMap(range -> ipv6
-                        ? derived.map(it -> it.derive(range))
-                        : Optional.of(range.prefix())
-                                .filter(any -> derived.filter(Ipv6Range::only).isEmpty()));
+        Optional<Cidr> range = readings.agent().ipam().map(IpamReport::range);
+        if (ipv6) {
+            return range.flatMap(ipv4 -> derived.map(it -> it.derive(ipv4)));
+        }
+        return derived.filter(Ipv6Range::only).isPresent() ? Optional.empty() : range.map(Cidr::prefix);
     }
 
     private static Finding mismatch(IpPrefix cidr, IpPrefix pods) {

@@ -43,11 +43,7 @@ final class ConnectionCheck implements Check {
         connections.sort(Comparator.comparing(connection -> !connection.failedWith(ConnectionFailure.NAME_COLLISION)));
         for (ConnectionReport connection : connections) {
             switch (connection.state()) {
-                case ESTABLISHED ->
-                    connection
-                            .fallbackText()
-                            .flatMap(text -> fallback(connection, readings))
-                            .ifPresent(findings::add);
+                case ESTABLISHED -> fallback(connection, readings).ifPresent(findings::add);
                 case PENDING -> findings.add(pending(connection, port(readings)));
                 case FAILED, RETRYING ->
                     failed(connection, lostName(connection, readings)).ifPresent(findings::add);
@@ -61,8 +57,9 @@ final class ConnectionCheck implements Check {
         if (!findings.isEmpty() && readings.filter().blocks().isEmpty()) {
             Severity worst = Collections.min(Lists.transform(findings, Finding::severity));
             readings.filter().denials().stream()
-                    .limit(1)
-                    .forEach(each -> denied(each, worst, connections).ifPresent(it -> findings.add(0, it)));
+                    .findFirst()
+                    .flatMap(first -> denied(first, worst, connections))
+                    .ifPresent(findings::addFirst);
         }
         encryption(connections).ifPresent(findings::add);
         mtu(readings).ifPresent(findings::add);
@@ -129,41 +126,43 @@ final class ConnectionCheck implements Check {
                 denial.rule()));
     }
 
-    /** Diagnoses an established connection that has fallen back to sleeve. */
+    /** Diagnoses an established connection, if it has fallen back to sleeve. */
     private static Optional<Finding> fallback(ConnectionReport connection, NodeReadings readings) {
+        if (connection.fallbackText().isEmpty()) {
+            return Optional.empty();
+        }
         if (connection.fallback().isEmpty()) {
-            return Optional.of(overSleeve(
+            return overSleeve(
                     connection,
                     "the connection to " + connection.remote() + " does not use the fast datapath",
-                    "run `fastdp doctor` from the same version as the agent; this version does not know the reason"));
+                    "run `fastdp doctor` from the same version as the agent; this version does not know the reason");
         }
         String carrier = transport(connection, port(readings));
-        return connection.fallback().flatMap(kind -> switch (kind) {
+        String peer = connection.remote();
+        return switch (connection.fallback().get()) {
             case NOT_RECEIVED ->
-                Optional.of(overSleeve(
+                overSleeve(
                         connection,
-                        carrier + " from here does not arrive at " + connection.remote(),
-                        ALLOW + ", or find the hop that drops full-size packets"));
+                        carrier + " from here does not arrive at " + peer,
+                        ALLOW + ", or find the hop that drops full-size packets");
             case SILENCE ->
-                Optional.of(overSleeve(
-                        connection,
-                        carrier + " from " + connection.remote()
-                                + (arrives(connection, readings) ? DROPPED_HERE : SILENCE),
-                        arrives(connection, readings) ? FIND_RULE : ALLOW));
+                arrives(connection, readings)
+                        ? overSleeve(connection, carrier + " from " + peer + DROPPED_HERE, FIND_RULE)
+                        : overSleeve(connection, carrier + " from " + peer + SILENCE, ALLOW);
             case UNPROVED ->
-                Optional.of(overSleeve(
+                overSleeve(
                         connection,
-                        carrier + " to " + connection.remote() + " has not been confirmed by a heartbeat yet",
-                        "check again in a minute; if this persists, " + ALLOW));
+                        carrier + " to " + peer + " has not been confirmed by a heartbeat yet",
+                        "check again in a minute; if this persists, " + ALLOW);
             case TOO_SMALL ->
-                Optional.of(overSleeve(
+                overSleeve(
                         connection,
-                        "the VXLAN MTU to " + connection.remote() + " is too small for IPv6",
-                        "raise the MTU between the nodes, then restart one of the two agents"));
+                        "the VXLAN MTU to " + peer + " is too small for IPv6",
+                        "raise the MTU between the nodes, then restart one of the two agents");
             case NAT -> Optional.empty(); // no fault; see NatAdvice
             case ENCRYPTION -> Optional.empty(); // reported once for all connections
             case NO_DATAPATH, NOT_OFFERED -> Optional.empty(); // the node without a datapath reports it
-        });
+        };
     }
 
     /** Names peers and the error only as evidence, so that the findings of all nodes with this fault merge into one. */
@@ -185,13 +184,11 @@ final class ConnectionCheck implements Check {
                         "first error: " + first.fallbackText().orElse("")));
     }
 
-    private static Finding overSleeve(ConnectionReport connection, String what, String toDo) {
-        return Finding.of(
-                Severity.WARNING,
-                what + "; traffic uses sleeve, which is slower",
-                toDo,
-                "connection to " + connection.address() + ": "
-                        + connection.fallbackText().orElse(""));
+    private static Optional<Finding> overSleeve(ConnectionReport connection, String what, String toDo) {
+        String evidence = "connection to " + connection.address() + ": "
+                + connection.fallbackText().orElse("");
+        return Optional.of(
+                Finding.of(Severity.WARNING, what + "; traffic uses sleeve, which is slower", toDo, evidence));
     }
 
     private static Finding pending(ConnectionReport connection, int port) {

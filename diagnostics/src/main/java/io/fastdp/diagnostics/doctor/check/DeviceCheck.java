@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.doctor.check;
 
+import com.google.common.collect.Maps;
 import io.fastdp.controller.device.BridgeFeature;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.doctor.finding.Finding;
@@ -99,30 +100,15 @@ public final class DeviceCheck implements Check {
                 readings.devices().links().stream().map(Link::name).anyMatch(DeviceNames::isSharedTunnel);
         for (Link link : DeviceNames.inUse(readings.devices().links())) {
             boolean port = (linux && link.name().equals(DeviceNames.ROUTER_PORT)) || DeviceNames.isContainerPort(link);
-            String consequence = DeviceNames.isContainerPort(link)
-                    ? "one container has no connectivity"
-                    : DeviceNames.isTunnel(link)
-                            ? "the traffic of "
-                                    + (DeviceNames.isSharedTunnel(link.name())
-                                            ? "several remote nodes"
-                                            : "one remote node")
-                                    + " is lost"
-                            : DeviceNames.isJoin(link) || DeviceNames.isJoined(link)
-                                    ? "the containers on an attached bridge are cut off from the network"
-                                    : "containers cannot reach other nodes";
+            String consequence = consequence(link);
             if (port && link.master().isEmpty()) {
-                findings.add(repairable(
-                        changed(
-                                link.name() + " is not attached to the bridge " + bridge.name() + ": " + consequence,
-                                readings),
-                        readings,
-                        linux,
-                        "ip",
-                        "link",
-                        "set",
-                        link.name(),
-                        "master",
-                        bridge.name()));
+                Finding detached = changed(
+                        link.name() + " is not attached to the bridge " + bridge.name() + ": " + consequence, readings);
+                findings.add(
+                        linux
+                                ? repairable(
+                                        detached, readings, "ip", "link", "set", link.name(), "master", bridge.name())
+                                : detached);
             }
             boolean needsBridge = sharesPorts ? DeviceNames.isSharedTunnel(link.name()) : DeviceNames.isTunnel(link);
             if (needsBridge && link.master().isEmpty()) {
@@ -131,6 +117,20 @@ public final class DeviceCheck implements Check {
                 findings.add(down(link, consequence, readings));
             }
         }
+    }
+
+    private static String consequence(Link broken) {
+        if (DeviceNames.isContainerPort(broken)) {
+            return "one container has no connectivity";
+        }
+        if (DeviceNames.isTunnel(broken)) {
+            return DeviceNames.isSharedTunnel(broken.name())
+                    ? "the traffic of several remote nodes is lost"
+                    : "the traffic of one remote node is lost";
+        }
+        return DeviceNames.isJoin(broken) || DeviceNames.isJoined(broken)
+                ? "the containers on an attached bridge are cut off from the network"
+                : "containers cannot reach other nodes";
     }
 
     private static void datapath(NodeReadings readings, List<Finding> findings) {
@@ -160,15 +160,8 @@ public final class DeviceCheck implements Check {
     }
 
     private static Finding down(Link link, String consequence, NodeReadings readings) {
-        return repairable(
-                changed(link.name() + " is down: " + consequence, readings),
-                readings,
-                true,
-                "ip",
-                "link",
-                "set",
-                link.name(),
-                "up");
+        Finding down = changed(link.name() + " is down: " + consequence, readings);
+        return repairable(down, readings, "ip", "link", "set", link.name(), "up");
     }
 
     private static Finding changed(String what, NodeReadings readings, String... evidence) {
@@ -182,31 +175,30 @@ public final class DeviceCheck implements Check {
     }
 
     /** Offers a repair command only if no agent is running, since a running agent makes the repair itself. */
-    private static Finding repairable(Finding finding, NodeReadings readings, boolean safe, String... command) {
-        return safe && readings.agent().isDown() ? finding.repairedBy(command) : finding;
+    private static Finding repairable(Finding finding, NodeReadings readings, String... command) {
+        return readings.agent().isDown() ? finding.repairedBy(command) : finding;
     }
 
     /** Returns one finding per network manager, which may manage the ports of a hundred pods. */
     private static List<Finding> managed(Devices devices) {
         return devices.managers().values().stream()
                 .distinct()
-                .map(manager -> {
-                    List<String> managed = devices.managers().keySet().stream()
-                            .filter(device -> manager.equals(devices.managers().get(device)))
-                            .sorted(Comparator.comparing(device -> !device.equals(devices.bridge())))
-                            .toList();
-                    return Finding.of(
-                                    Severity.CRITICAL,
-                                    manager + " manages " + managed.get(0)
-                                            + (managed.size() == 1
-                                                    ? ""
-                                                    : " and " + (managed.size() - 1) + " more devices")
-                                            + ": it removes addresses and detaches ports from the bridge",
-                                    "run as root: `" + unmanageCommand(manager, devices) + "`",
-                                    String.join(", ", managed))
-                            .about(manager);
-                })
+                .map(manager -> managedBy(manager, devices))
                 .toList();
+    }
+
+    private static Finding managedBy(String manager, Devices devices) {
+        List<String> managed = Maps.filterValues(devices.managers(), manager::equals).keySet().stream()
+                .sorted(Comparator.comparing(device -> !device.equals(devices.bridge())))
+                .toList();
+        String more = managed.size() == 1 ? "" : " and " + (managed.size() - 1) + " more devices";
+        return Finding.of(
+                        Severity.CRITICAL,
+                        manager + " manages " + managed.getFirst() + more
+                                + ": it removes addresses and detaches ports from the bridge",
+                        "run as root: `" + unmanageCommand(manager, devices) + "`",
+                        String.join(", ", managed))
+                .about(manager);
     }
 
     private static String unmanageCommand(String manager, Devices devices) {

@@ -53,9 +53,7 @@ final class FileCheck implements Check {
     }
 
     private static boolean isReadOnly(HostFiles files) {
-        return files.unwritable()
-                .filter(reason -> reason.startsWith("Read-only"))
-                .isPresent();
+        return files.unwritable().orElse("").startsWith("Read-only");
     }
 
     /**

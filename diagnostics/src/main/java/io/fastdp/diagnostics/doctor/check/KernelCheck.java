@@ -67,8 +67,7 @@ final class KernelCheck implements Check {
     }
 
     private static Optional<Finding> bridged(NodeReadings readings, String setting, boolean services) {
-        boolean isOff =
-                readings.host().number(setting).filter(value -> value == 0).isPresent();
+        boolean isOff = readings.host().number(setting).equals(Optional.of(0L));
         if (!(isOff || readings.host().lacks(setting))
                 || !services
                 || readings.devices().isSecondary()
@@ -155,15 +154,13 @@ final class KernelCheck implements Check {
     }
 
     private static Optional<Finding> ipv6Neighbours(Host host) {
+        long limit = host.number("ipv6/neigh/default/gc_thresh3").orElse(2048L);
         return host.increaseOf("ndisc_cache table_fulls") == 0
                 ? Optional.empty()
                 : Optional.of(setting(
                         Severity.CRITICAL,
                         "the IPv6 neighbour table is full, so addresses cannot be resolved",
-                        "net.ipv6.neigh.default.gc_thresh3="
-                                + 4
-                                        * host.number("ipv6/neigh/default/gc_thresh3")
-                                                .orElse(2048L)));
+                        "net.ipv6.neigh.default.gc_thresh3=" + 4 * limit));
     }
 
     /** Strict reverse path filtering is common, so it is a fault only if it drops packets. */
@@ -186,13 +183,11 @@ final class KernelCheck implements Check {
                 .toList();
         return dropped == 0 || strict.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(Finding.of(
                         Severity.ERROR,
                         "rp_filter drops packets that arrive on a different interface than replies would leave from",
-                        Optional.empty(),
                         "switch to loose mode with `sysctl -w net.ipv4.conf.all.rp_filter=2`, or fix the asymmetric routes",
                         Stream.concat(Stream.of(dropped + " packets were dropped during the check"), strict.stream())
-                                .toList(),
-                        List.of()));
+                                .toArray(String[]::new)));
     }
 }

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.doctor.check;
 
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.config.IsolatedSubnets;
@@ -11,14 +12,14 @@ import io.fastdp.ipam.address.Cidr;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Notes the protections that are off or incomplete. They are optional, so none of that is a fault. */
+/** Notes the refused hosts, and the optional protections that are off or incomplete. None of that is a fault. */
 final class SecurityAdvice {
     private static final int NAMED = 10;
 
     private SecurityAdvice() {}
 
     static List<Finding> notes(AgentReport report, List<PodInterfaceSnapshot> pods) {
-        List<Finding> notes = new ArrayList<>();
+        List<Finding> notes = new ArrayList<>(refusedHosts(report));
         if (report.host().isPresent()
                 && report.isolation().isEmpty()
                 && report.mode().isEmpty()
@@ -36,6 +37,16 @@ final class SecurityAdvice {
                                 + Abridged.join(all, NAMED),
                         "recreate them")));
         return notes;
+    }
+
+    /** Names the hosts that the agent has refused. That is no fault of this node, because they may be strangers. */
+    private static List<Finding> refusedHosts(AgentReport report) {
+        return report.problems().orElse(List.of()).stream()
+                .filter(problem -> problem.code() == ProblemCode.ADDRESS_NOT_ADMITTED)
+                .map(problem -> Finding.note(
+                        problem.text(),
+                        "admit only a host that is yours; --admit admits whole networks, such as those behind NAT"))
+                .toList();
     }
 
     /** A node with a name server is a Docker host. */

@@ -47,8 +47,10 @@ public final class TunnelRouteCheck {
     }
 
     private static Optional<Finding> noIpsec(TunnelRoute route, ConnectionReport connection) {
+        if (!connection.encrypted()) {
+            return Optional.empty();
+        }
         return route.ipsecOffSetting()
-                .filter(any -> connection.encrypted())
                 .map(setting -> Finding.of(
                         Severity.WARNING,
                         "IPsec is turned off on the device towards other nodes, so the kernel cannot encrypt VXLAN",

@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  * Reads the host's files for {@code fastdp doctor}: the agent's state directory, the CNI configuration and network
  * namespaces.
  */
-public final class DoctorFileReader {
+public record DoctorFileReader(Path root, CniDirectories cni) {
     /** Not resolved against the host's root, because a host-network pod mounts it at the same path. */
     private static final Path NAMESPACES = Path.of("/run/netns");
 
@@ -44,19 +44,6 @@ public final class DoctorFileReader {
 
     /** The size of the test file: more than can be left over in a file's last block. */
     private static final int PROBE_BYTES = 1 << 16;
-
-    private final Path root;
-
-    private final CniDirectories cni;
-
-    public DoctorFileReader(Path root, CniDirectories cni) {
-        this.root = root;
-        this.cni = cni;
-    }
-
-    Path root() {
-        return root;
-    }
 
     /** Returns the extra flags that the service's environment file passes to the agent. */
     List<String> flags() throws IOException {

@@ -1,13 +1,12 @@
 package io.fastdp.diagnostics.doctor.reading;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.fastdp.base.concurrent.Threads;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -31,7 +30,7 @@ public final class DoctorScan {
     private final Consumer<String> progress;
     private final long start = System.nanoTime();
     /** The names of the unknown parts, grouped by reason. */
-    private final Map<String, List<String>> unseen = new LinkedHashMap<>();
+    private final SetMultimap<String, String> unseen = LinkedHashMultimap.create();
 
     private boolean hasRequestTimedOut;
 
@@ -83,7 +82,8 @@ public final class DoctorScan {
 
     /** Sleeps until the scan has lasted this long, so that counters have time to increase. */
     public void extendTo(Duration atLeast) {
-        long left = Math.min(atLeast.toNanos(), timeout.scan().toNanos()) - elapsedNanos();
+        long left = Math.min(atLeast.toNanos(), timeout.scan().toNanos())
+                - elapsed().toNanos();
         if (left <= 0) {
             return;
         }
@@ -96,7 +96,7 @@ public final class DoctorScan {
     }
 
     public Duration elapsed() {
-        return Duration.ofNanos(elapsedNanos());
+        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     /** The time until the deadline, which is negative after it. */
@@ -104,16 +104,9 @@ public final class DoctorScan {
         return timeout.scan().minus(elapsed());
     }
 
-    private long elapsedNanos() {
-        return System.nanoTime() - start;
-    }
-
     /** Records that a part could not be read. */
     public void markUnknown(String what, String reason) {
-        List<String> parts = unseen.computeIfAbsent(reason, unknown -> new ArrayList<>());
-        if (!parts.contains(what)) {
-            parts.add(what);
-        }
+        unseen.put(reason, what);
     }
 
     /** Whether any part timed out, or a request that it sent. */
@@ -123,7 +116,7 @@ public final class DoctorScan {
 
     /** Lists the unknown parts, one line per reason. */
     public List<String> unseen() {
-        return unseen.entrySet().stream()
+        return unseen.asMap().entrySet().stream()
                 .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())
                 .toList();
     }

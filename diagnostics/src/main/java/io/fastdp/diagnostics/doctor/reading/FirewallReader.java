@@ -64,22 +64,16 @@ public final class FirewallReader {
                 ? Optional.empty()
                 : Optional.of(InstalledRules.scan(kernel, parts.bridge()));
         // If fastdp's own rules are faulty, that fault is reported instead of the drops that it causes.
-        boolean rulesIntact = rules.filter(
-                        found -> found.backends().isEmpty() || !found.problem().isEmpty())
-                .isEmpty();
+        boolean rulesIntact = rules.stream()
+                .allMatch(it -> !it.backends().isEmpty() && it.problem().isEmpty());
         List<InetAddress> peers = peers(connections, Inet4Address.class);
         List<InetAddress> ipv6Peers = peers(connections, Inet6Address.class);
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
-            List<Blockage> cuts = new ArrayList<>(
-                    ipv6Only
-                            ? List.of()
-                            : ReachabilityCheck.check(
-                                    route,
-                                    parts.bridge(),
-                                    false,
-                                    peers,
-                                    Optional.of(filter).filter(any -> rulesIntact),
-                                    root));
+            List<Blockage> cuts = new ArrayList<>();
+            if (!ipv6Only) {
+                Optional<FirewallSimulator> checked = rulesIntact ? Optional.of(filter) : Optional.empty();
+                cuts.addAll(ReachabilityCheck.check(route, parts.bridge(), false, peers, checked, root));
+            }
             NodeTraffic traffic =
                     new NodeTraffic(route, connections, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
             traffic.evaluate(

@@ -56,7 +56,6 @@ public record NodeReadings(
         List<Duplicate> duplicates,
         Filter filter,
         Map<String, String> bridgeDropRules,
-
         Host host,
         HostFiles files,
         List<Finding> external,
@@ -262,9 +261,7 @@ public record NodeReadings(
 
         /** Whether bridged traffic traverses iptables. */
         public boolean filtersBridged() {
-            return number("bridge/bridge-nf-call-iptables")
-                    .filter(value -> value == 1)
-                    .isPresent();
+            return number("bridge/bridge-nf-call-iptables").equals(Optional.of(1L));
         }
 
         public long increaseOf(String counter) {

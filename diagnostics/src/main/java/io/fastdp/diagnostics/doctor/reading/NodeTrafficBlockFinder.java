@@ -32,8 +32,10 @@ import java.util.Set;
  *
  * <p>Only rules that specifically target this traffic are reported. A catch-all rule, such as a default deny, is
  * reported apart, because it may be correct; the state of the connections shows whether it is.
+ *
+ * @param meshPort the TCP port of this node's mesh
  */
-public final class NodeTrafficBlockFinder {
+public record NodeTrafficBlockFinder(FirewallSimulator filter, int meshPort) {
     /** A protocol and a port that nodes do not use. A rule that drops these as well is a catch-all rule. */
     private static final int AH = 51;
 
@@ -41,15 +43,6 @@ public final class NodeTrafficBlockFinder {
 
     /** The rule with which ufw denies is the policy of iptables' own chain, so only its other chains give it away. */
     private static final String UFW_CHAIN = "ufw-before-input";
-
-    private final FirewallSimulator filter;
-    private final int meshPort;
-
-    /** @param meshPort TCP port of the mesh */
-    public NodeTrafficBlockFinder(FirewallSimulator filter, int meshPort) {
-        this.filter = filter;
-        this.meshPort = meshPort;
-    }
 
     /**
      * Creates an instance for the IP version of a peer, and reads the rules again if they are of the other version.
@@ -62,11 +55,6 @@ public final class NodeTrafficBlockFinder {
                 filter.forVersion(peer.map(IpVersion::of).orElse(IpVersion.IPV4)), meshPort);
     }
 
-    /** Returns a rule's packet counter, or empty if it has none. */
-    public Optional<Long> packets(String key) {
-        return filter.packets(key);
-    }
-
     /**
      * The underlay path to another node.
      *
@@ -75,11 +63,6 @@ public final class NodeTrafficBlockFinder {
      * @param device the device that leads to the other node
      */
     public record Path(InetAddress own, InetAddress peer, OptionalInt peerPort, String device) {}
-
-    /** This node's mesh port. */
-    public int meshPort() {
-        return meshPort;
-    }
 
     /** The mesh port of the node that receives; VXLAN uses the next one. */
     public int port(Path path, boolean incoming) {
@@ -142,7 +125,7 @@ public final class NodeTrafficBlockFinder {
                 path.peer(),
                 udpPort,
                 filter.natRule(packet(path, IpProtocols.UDP, udpPort, false)).map(FirewallRuleDescription::text),
-                Optional.of("net/" + setting).filter(any -> ipsecIsOff));
+                ipsecIsOff ? Optional.of("net/" + setting) : Optional.empty());
     }
 
     /** If that is unknown, the rule is reported. */
@@ -165,14 +148,11 @@ public final class NodeTrafficBlockFinder {
 
     private Optional<Refusal> blocked(Path path, int protocol, int port, boolean incoming) {
         Optional<Refusal> refusal = refusal(path, protocol, port, incoming);
-        if (refusal.isPresent() && protocol == ESP && incoming && isDecryptedBeforeFirewall(path)) {
+        if (refusal.isEmpty() || (protocol == ESP && incoming && isDecryptedBeforeFirewall(path))) {
             return Optional.empty();
         }
-        Optional<Refusal> catchAll = refusal.isPresent()
-                ? refusal(path, protocol == ESP ? AH : protocol, port == 0 ? 0 : DISCARD, incoming)
-                : Optional.empty();
-        return refusal.filter(found ->
-                catchAll.filter(other -> other.key().equals(found.key())).isEmpty());
+        Optional<Refusal> catchAll = refusal(path, protocol == ESP ? AH : protocol, port == 0 ? 0 : DISCARD, incoming);
+        return catchAll.map(Refusal::key).equals(refusal.map(Refusal::key)) ? Optional.empty() : refusal;
     }
 
     private Optional<Refusal> refusal(Path path, int protocol, int port, boolean incoming) {
@@ -183,14 +163,9 @@ public final class NodeTrafficBlockFinder {
     }
 
     private static SyntheticPacket packet(Path path, int protocol, int port, boolean incoming) {
-        return new SyntheticPacket(
-                incoming ? path.peer() : path.own(),
-                incoming ? path.own() : path.peer(),
-                protocol,
-                port,
-                incoming ? path.device() : "",
-                incoming ? "" : path.device(),
-                false,
-                Set.of(path.own()));
+        Set<InetAddress> own = Set.of(path.own());
+        return incoming
+                ? new SyntheticPacket(path.peer(), path.own(), protocol, port, path.device(), "", false, own)
+                : new SyntheticPacket(path.own(), path.peer(), protocol, port, "", path.device(), false, own);
     }
 }

@@ -26,14 +26,8 @@ public final class ServiceReader {
         if (systemctl.isEmpty()) {
             return Optional.empty();
         }
-        HostProgram.Result shown = systemctl
-                .get()
-                .run(
-                        "",
-                        "show",
-                        "fastdp",
-                        "-p",
-                        "LoadState,ActiveState,SubState,NRestarts,StateChangeTimestampMonotonic");
+        String properties = "LoadState,ActiveState,SubState,NRestarts,StateChangeTimestampMonotonic";
+        HostProgram.Result shown = systemctl.get().run("", "show", "fastdp", "-p", properties);
         if (shown.status() != 0 && Files.isDirectory(SYSTEMD)) {
             throw new IOException("systemctl: " + shown.errorMessage());
         }

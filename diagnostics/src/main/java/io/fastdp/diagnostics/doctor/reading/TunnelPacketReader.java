@@ -39,8 +39,12 @@ import java.util.concurrent.Callable;
  *
  * <p>The capture ends once it has seen a packet from each connected node. That normally takes little time, because
  * agents send a heartbeat every 0.7 s.
+ *
+ * @param port the VXLAN port
+ * @param nanos the maximum duration of the capture
  */
-public final class TunnelPacketReader implements Callable<Map<String, Long>> {
+public record TunnelPacketReader(List<ConnectionReport> connections, int port, long nanos)
+        implements Callable<Map<String, Long>> {
     private static final int RECEIVE_BYTES = 1 << 20;
     private static final int SLOTS = 8;
     private static final int POLL_MILLIS = 100;
@@ -53,22 +57,6 @@ public final class TunnelPacketReader implements Callable<Map<String, Long>> {
 
     /** ESP and VXLAN count together, because the ESP offload decrypts packets before a capture sees them. */
     private static final String COUNTER = "tunnel from ";
-
-    private final List<ConnectionReport> connections;
-    private final int port;
-    private final long nanos;
-
-    /**
-     * Does not start the capture.
-     *
-     * @param port the VXLAN port
-     * @param nanos the maximum duration of the capture
-     */
-    public TunnelPacketReader(List<ConnectionReport> connections, int port, long nanos) {
-        this.connections = connections;
-        this.port = port;
-        this.nanos = nanos;
-    }
 
     /** The key under which packets from this connection's peer are counted. */
     public static String counter(ConnectionReport connection) {
