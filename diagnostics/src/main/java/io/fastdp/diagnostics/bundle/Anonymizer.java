@@ -44,49 +44,10 @@ final class Anonymizer {
     private static final Pattern IMAGE_LOCATION = Pattern.compile("\"image(?:ID)?\": \"([^\"\\s]+)/");
 
     /** English words and names that occur in every cluster, which identify nobody. */
-    private static final Set<String> COMMON = Set.of(
-            "default",
-            "kube-system",
-            "weave",
-            "fastdp",
-            "datapath",
-            "localhost",
-            "host",
-            "node",
-            "pod",
-            "name",
-            "is",
-            "of",
-            "the",
-            "and",
-            "was",
-            "has",
-            "in",
-            "on",
-            "to",
-            "for",
-            "that",
-            "this",
-            "with",
-            "are",
-            "from",
-            "true",
-            "false",
-            "null",
-            "none",
-            "no",
-            "a",
-            "an",
-            "its",
-            "at",
-            "by",
-            "it",
-            "not",
-            "or",
-            "ip",
-            "address",
-            "addresses",
-            "network");
+    private static final Set<String> COMMON = Set.of("""
+            default kube-system weave fastdp datapath localhost host node pod name ip address addresses network
+            true false null none
+            is of the and was has in on to for that this with are from no a an its at by it not or""".split("\\s", -1));
 
     /** The first octets of unicast addresses, except 10 and 127. */
     private static final List<Integer> PUBLIC_FIRST = IntStream.range(1, 224)

@@ -146,7 +146,7 @@ public final class HostBundleParts {
     /** The CNI configurations. Other files in the directory, such as kubeconfigs, are listed by name only. */
     private static String configurations(Path folder) throws IOException {
         StringBuilder all = new StringBuilder();
-        for (Path file : list(folder, "*")) {
+        for (Path file : list(folder)) {
             all.append("# ").append(file).append('\n');
             if (file.toString().matches(".*\\.(conf|conflist|json)")) {
                 all.append(read(file)).append('\n');
@@ -167,13 +167,10 @@ public final class HostBundleParts {
                 Path root = process.resolve("root");
                 add(all, process.resolve("environ"), root);
                 add(all, process.resolve("cmdline"), root);
-                all.append("token=")
-                        .append(readOrEmpty(root.resolve(ACCOUNT + "token")))
-                        .append('\n')
-                        .append(readOrEmpty(root.resolve(ACCOUNT + "ca.crt")))
-                        .append('\n');
+                all.append("token=" + readOrEmpty(root.resolve(ACCOUNT + "token")) + "\n");
+                all.append(readOrEmpty(root.resolve(ACCOUNT + "ca.crt")) + "\n");
             }
-            for (Path file : list(cniFolder, "*")) {
+            for (Path file : list(cniFolder)) {
                 add(all, file, Path.of("/"));
             }
         } catch (IOException e) {
@@ -193,8 +190,8 @@ public final class HostBundleParts {
         });
     }
 
-    private static List<Path> list(Path folder, String which) throws IOException {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, which)) {
+    private static List<Path> list(Path folder) throws IOException {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(folder)) {
             List<Path> all = new ArrayList<>();
             found.forEach(all::add);
             return all.stream().filter(Files::isReadable).sorted().toList();
@@ -225,12 +222,8 @@ public final class HostBundleParts {
             all.append(readOrEmpty(process.resolve("status"))).append("\nthread, state, wait channel\n");
             for (Path thread : threads(process)) {
                 String state = readOrEmpty(thread.resolve("stat")).replaceFirst("(?s).*\\) (.).*", "$1");
-                all.append(readOrEmpty(thread.resolve("comm")).strip())
-                        .append(", ")
-                        .append(state)
-                        .append(", ")
-                        .append(readOrEmpty(thread.resolve("wchan")))
-                        .append('\n');
+                String name = readOrEmpty(thread.resolve("comm")).strip();
+                all.append(name + ", " + state + ", " + readOrEmpty(thread.resolve("wchan")) + "\n");
             }
         }
         if (all.isEmpty()) {
@@ -241,7 +234,7 @@ public final class HostBundleParts {
 
     private static List<Path> threads(Path process) {
         try {
-            return list(process.resolve("task"), "*");
+            return list(process.resolve("task"));
         } catch (IOException | DirectoryIteratorException e) {
             return List.of(); // the agent has just exited, as it does in a crash loop
         }

@@ -84,7 +84,6 @@ public final class SupportBundle {
         } catch (TimeoutException e) {
             return new Collected(part, Optional.empty(), "the bundle timed out before it was collected");
         } catch (ExecutionException e) {
-
             return new Collected(part, Optional.empty(), Futures.message(e));
         }
     }
@@ -119,13 +118,10 @@ public final class SupportBundle {
                 if (each.text().isPresent()) {
                     archive.add(
                             FOLDER + name, clean(each.text().get(), each.part().config(), anonymizer));
+                    contents.append(name + "\n");
+                } else {
+                    contents.append(name + " is missing: " + each.reason().strip() + "\n");
                 }
-                contents.append(name)
-                        .append(
-                                each.text().isPresent()
-                                        ? ""
-                                        : " is missing: " + each.reason().strip())
-                        .append('\n');
             }
             archive.add(FOLDER + "contents.txt", clean(contents.toString(), false, anonymizer));
         }

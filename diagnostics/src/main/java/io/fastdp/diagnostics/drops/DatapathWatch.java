@@ -42,11 +42,10 @@ final class DatapathWatch {
             Optional<Datapath> datapath = parts.findDatapath(odp);
             if (datapath.isPresent()) {
                 for (Flow flow : odp.flows().dump(datapath.get().index())) {
-                    flow.match()
-                            .ethernet()
-                            .filter(any -> flow.actions().isEmpty())
-                            .ifPresent(
-                                    key -> dropped.merge(key.dst(), flow.stats().packets(), Long::sum));
+                    if (flow.actions().isEmpty()) {
+                        long packets = flow.stats().packets();
+                        flow.match().ethernet().ifPresent(key -> dropped.merge(key.dst(), packets, Long::sum));
+                    }
                 }
             }
             return new Reading(datapath.map(found -> found.stats().lost()).orElse(0L), dropped);
@@ -61,15 +60,12 @@ final class DatapathWatch {
         losses.add(
                 new Loss(LossCause.UPCALL_LOST, node, "", List.of(), now.lostUpcalls() - before.lostUpcalls(), true));
         if (!now.dropped().equals(before.dropped())) {
-            remoteNeighbours(traffic)
-                    .forEach((mac, address) -> losses.add(new Loss(
-                            LossCause.DROP_FLOW,
-                            node,
-                            InetAddresses.toAddrString(address),
-                            List.of(),
-                            now.dropped().getOrDefault(mac, 0L)
-                                    - before.dropped().getOrDefault(mac, 0L),
-                            false)));
+            remoteNeighbours(traffic).forEach((mac, address) -> {
+                long packets =
+                        now.dropped().getOrDefault(mac, 0L) - before.dropped().getOrDefault(mac, 0L);
+                losses.add(new Loss(
+                        LossCause.DROP_FLOW, node, InetAddresses.toAddrString(address), List.of(), packets, false));
+            });
         }
         losses.removeIf(loss -> loss.packets() <= 0);
         return losses;
@@ -82,15 +78,11 @@ final class DatapathWatch {
             try (RouteNetlink inside = each.call(() -> RouteNetlink.open(kernel))) {
                 Optional<Link> link = inside.links().get(each.device());
                 if (link.isPresent()) {
-                    inside.neighbours()
-                            .forEach(
-                                    link.get().index(),
-                                    entry -> entry.mac()
-                                            .filter(mac -> !mac.isGroup()
-                                                    && traffic.other()
-                                                            .map(entry.address()::equals)
-                                                            .orElse(true))
-                                            .ifPresent(mac -> found.put(mac, entry.address())));
+                    inside.neighbours().forEach(link.get().index(), entry -> {
+                        if (traffic.other().map(entry.address()::equals).orElse(true)) {
+                            entry.mac().filter(mac -> !mac.isGroup()).ifPresent(mac -> found.put(mac, entry.address()));
+                        }
+                    });
                 }
             }
         }

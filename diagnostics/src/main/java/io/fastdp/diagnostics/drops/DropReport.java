@@ -35,6 +35,10 @@ public record DropReport(List<Drop> drops, boolean sawTraffic, boolean complete,
         static Drop counted(Loss loss) {
             return new Drop(loss, Optional.empty(), false);
         }
+
+        private Drop plus(Drop next) {
+            return new Drop(loss.withPackets(loss.packets() + next.loss.packets()), example, sampled || next.sampled);
+        }
     }
 
     static DropReport missing(String why) {
@@ -45,15 +49,7 @@ public record DropReport(List<Drop> drops, boolean sawTraffic, boolean complete,
     DropReport plus(DropReport other) {
         Map<Loss, Drop> merged = new LinkedHashMap<>();
         for (Drop drop : Iterables.concat(drops, other.drops)) {
-            merged.merge(
-                    drop.loss().withPackets(0),
-                    drop,
-                    (one, next) -> new Drop(
-                            one.loss()
-                                    .withPackets(
-                                            one.loss().packets() + next.loss().packets()),
-                            one.example(),
-                            one.sampled() || next.sampled()));
+            merged.merge(drop.loss().withPackets(0), drop, Drop::plus);
         }
         return new DropReport(
                 merged.values().stream()

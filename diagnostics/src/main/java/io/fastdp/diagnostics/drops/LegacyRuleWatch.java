@@ -65,13 +65,9 @@ final class LegacyRuleWatch {
                 continue;
             }
             Map<String, Long> grown = ProtocolCounters.increases(first, rules.refusals());
-            Map<String, PacketFlow> victims = grown.isEmpty()
-                    ? Map.of()
-                    : victims(
-                            kernel,
-                            rules,
-                            Sets.filter(
-                                    sightings, seen -> IpVersion.of(seen.flow().source()) == version));
+            Set<Sighting> ofVersion =
+                    Sets.filter(sightings, seen -> IpVersion.of(seen.flow().source()) == version);
+            Map<String, PacketFlow> victims = grown.isEmpty() ? Map.of() : victims(kernel, rules, ofVersion);
             grown.forEach((rule, packets) -> {
                 PacketFlow flow = victims.get(rule);
                 if (flow == null) {

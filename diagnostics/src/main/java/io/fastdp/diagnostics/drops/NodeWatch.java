@@ -100,14 +100,11 @@ final class NodeWatch implements Closeable {
     }
 
     private DropReport counted(List<Loss> losses, List<String> notSeen) {
-        return new DropReport(
-                losses.stream()
-                        .filter(this::isOfInterest)
-                        .map(DropReport.Drop::counted)
-                        .toList(),
-                false,
-                true,
-                Lists.transform(notSeen, line -> "on " + node + ", " + line));
+        List<DropReport.Drop> drops = losses.stream()
+                .filter(this::isOfInterest)
+                .map(DropReport.Drop::counted)
+                .toList();
+        return new DropReport(drops, false, true, Lists.transform(notSeen, line -> "on " + node + ", " + line));
     }
 
     /** The replies from the watched port go to a client's port. */

@@ -72,7 +72,7 @@ final class RuleWatch implements Closeable {
             }
             boolean onBridge =
                     isLinuxBridge && watch.installIfSupported(NftFamily.BRIDGE, table -> table.onBridge(!atPorts));
-            watch.installForIp(table -> table.onNode(Optional.of(bridge).filter(any -> onBridge), mayTranslate));
+            watch.installForIp(table -> table.onNode(onBridge ? Optional.of(bridge) : Optional.empty(), mayTranslate));
             return watch;
         });
     }

@@ -81,7 +81,7 @@ final class EventFileLayout {
     }
 
     /** The index of the next line feed; -1 if there is none. */
-    private static int end(byte[] octets, int from) {
+    static int end(byte[] octets, int from) {
         for (int i = from; i < octets.length; i++) {
             if (octets[i] == '\n') {
                 return i;
@@ -92,7 +92,7 @@ final class EventFileLayout {
 
     /** Reads the available bytes, up to a limit. */
     static byte[] read(FileChannel channel, long position, int limit) throws IOException {
-        int length = (int) Math.max(0, Math.min(limit, channel.size() - position));
+        int length = Math.clamp(channel.size() - position, 0, limit);
         byte[] octets = new byte[length];
         int from = 0;
         int count = 0;

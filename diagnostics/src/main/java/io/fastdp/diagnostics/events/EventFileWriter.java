@@ -50,7 +50,7 @@ final class EventFileWriter implements Closeable {
         this.previousLiveness = LivenessRecord.read(channel);
         List<EventFileLayout.UsedSegment> filled = EventFileLayout.inOrder(channel);
         if (!filled.isEmpty()) {
-            this.segment = filled.get(filled.size() - 1).index();
+            this.segment = filled.getLast().index();
             this.offset = EventFileLayout.read(channel, segment, event -> next = event.number() + 1);
         }
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +83,7 @@ public final class FlightRecorder implements LogOutput.Listener, AutoCloseable {
                         continue;
                     }
                     writer.orElseThrow().writeLiveness(liveness(false));
-                    write(Optional.ofNullable(next));
+                    write(next);
                 } catch (IOException | RuntimeException e) {
                     fail(e);
                     var _ = closing.await(LIVENESS_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -117,9 +118,9 @@ public final class FlightRecorder implements LogOutput.Listener, AutoCloseable {
         return new LivenessRecord(Instant.now(), ProcessHandle.current().pid(), ended);
     }
 
-    private void write(Optional<LogLine> first) throws IOException {
+    private void write(@Nullable LogLine first) throws IOException {
         EventFileWriter open = writer.orElseThrow();
-        for (LogLine next = first.orElse(null); next != null; next = queue.poll()) {
+        for (LogLine next = first; next != null; next = queue.poll()) {
             if (deduplicator.isNew(next.time(), next.level(), next.text())) {
                 open.append(next.time(), next.level(), next.text());
             }
@@ -166,7 +167,7 @@ public final class FlightRecorder implements LogOutput.Listener, AutoCloseable {
         try {
             open();
             writer.orElseThrow().writeLiveness(liveness(true));
-            write(Optional.ofNullable(queue.poll()));
+            write(queue.poll());
             endPeriod(writer.orElseThrow());
         } catch (IOException | RuntimeException e) {
             LOG.debug("Cannot record the last events: {}", e.toString());

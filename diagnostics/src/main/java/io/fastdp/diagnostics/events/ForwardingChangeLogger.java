@@ -64,16 +64,15 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
                 next.size(),
                 it -> "at " + it.peer() + list(it.addresses()));
         remote = next;
-        if (state.endpoints().local() != local) {
-            Set<MacAddress> here =
-                    EndpointTable.localChanges(local, state.endpoints().local());
+        Map<MacAddress, LocalEndpoint> nextLocal = state.endpoints().local();
+        if (nextLocal != local) {
+            Set<MacAddress> here = EndpointTable.localChanges(local, nextLocal);
             logChanges(
                     "Container",
-                    Maps.difference(
-                            only(here, local), only(here, state.endpoints().local())),
-                    state.endpoints().local().size(),
+                    Maps.difference(only(here, local), only(here, nextLocal)),
+                    nextLocal.size(),
                     it -> "on this node" + list(it.addresses()));
-            local = state.endpoints().local();
+            local = nextLocal;
         }
     }
 

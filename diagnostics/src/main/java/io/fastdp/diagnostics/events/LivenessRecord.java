@@ -28,11 +28,8 @@ public record LivenessRecord(Instant time, long process, boolean ended) {
 
     static Optional<LivenessRecord> read(FileChannel channel) throws IOException {
         byte[] octets = EventFileLayout.read(channel, POSITION, LENGTH);
-        int end = 0;
-        while (end < octets.length && octets[end] != '\n') {
-            end++;
-        }
-        return RecordedEvent.verified(octets, 0, end)
+        int end = EventFileLayout.end(octets, 0);
+        return RecordedEvent.verified(octets, 0, end < 0 ? octets.length : end)
                 .map(line -> line.split(" ", -1))
                 .filter(fields -> fields.length == 3)
                 .map(fields -> new LivenessRecord(

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.events;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Bytes;
 import io.fastdp.base.log.LogLevel;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -36,11 +37,7 @@ public record RecordedEvent(long number, Instant time, LogLevel level, String te
 
     /** Prefixes a line with its checksum. */
     static byte[] withChecksum(byte[] fields) {
-        byte[] line = new byte[CHECKSUM + 1 + fields.length];
-        System.arraycopy(checksum(fields, 0, fields.length - 1), 0, line, 0, CHECKSUM);
-        line[CHECKSUM] = ' ';
-        System.arraycopy(fields, 0, line, CHECKSUM + 1, fields.length);
-        return line;
+        return Bytes.concat(checksum(fields, 0, fields.length - 1), new byte[] {' '}, fields);
     }
 
     private static byte[] checksum(byte[] octets, int from, int to) {

@@ -44,14 +44,12 @@ public record EnvironmentFileMistake(String what, String fix, boolean setsPasswo
                         "systemd would read the comment as a part of " + entry.name(),
                         "move it to its own line");
             case UNCLOSED_ASSIGNMENT -> at(fileName, entry, "a quote is not closed", "add the closing quote");
-            case INVALID ->
-                at(
-                        fileName,
-                        entry,
-                        "systemd ignores this line because it is not NAME=VALUE",
-                        entry.source().stripLeading().startsWith("export")
-                                ? "remove the word 'export'"
-                                : "retype or remove it");
+            case INVALID -> {
+                String fix = entry.source().stripLeading().startsWith("export")
+                        ? "remove the word 'export'"
+                        : "retype or remove it";
+                yield at(fileName, entry, "systemd ignores this line because it is not NAME=VALUE", fix);
+            }
         };
     }
 

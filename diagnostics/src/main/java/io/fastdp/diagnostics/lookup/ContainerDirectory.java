@@ -8,6 +8,7 @@ import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.attach.PodRef;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -72,12 +73,7 @@ public final class ContainerDirectory {
                         () -> ofDocker(all, each -> each.name().equals(text)),
                         () -> text.length() >= DockerContainers.SHORT_ID ? byId(text, all) : List.of(),
                         () -> ofDns(text, agent.entries(text), all),
-                        () ->
-                                agent
-                                        .pod(text)
-                                        .map(pod -> ContainerMatch.at(pod.name(), pod.node(), pod.addresses(), all))
-                                        .stream()
-                                        .toList(),
+                        () -> ofPod(text, all),
                         () -> byId(text, all),
                         () -> ofDns(text, all),
                         () -> ofPeers(text),
@@ -130,6 +126,12 @@ public final class ContainerDirectory {
                         .toList();
     }
 
+    private List<ContainerMatch> ofPod(String text, List<LocalInterface> all) {
+        return agent.pod(text).stream()
+                .map(pod -> ContainerMatch.at(pod.name(), pod.node(), pod.addresses(), all))
+                .toList();
+    }
+
     private List<ContainerMatch> ofPeers(String text) {
         try {
             return peers.find(text);
@@ -164,14 +166,11 @@ public final class ContainerDirectory {
         if (!isIdPrefix(text)) {
             return List.of();
         }
-        return Stream.concat(
-                        ofDocker(all, each -> each.id().startsWith(text)).stream(),
-                        owners(
-                                all,
-                                each -> each.hasIdPrefix(text)
-                                        && docker.of(each).isEmpty())
-                                .stream())
-                .toList();
+        List<ContainerMatch> found =
+                new ArrayList<>(ofDocker(all, each -> each.id().startsWith(text)));
+        found.addAll(
+                owners(all, each -> each.hasIdPrefix(text) && docker.of(each).isEmpty()));
+        return found;
     }
 
     private static boolean isIdPrefix(String text) {
@@ -240,12 +239,12 @@ public final class ContainerDirectory {
         String identifier = local.identifier().isEmpty() ? local.port() : local.identifier();
         // The identifier of an additional interface contains its name, and is not shortened.
         boolean isAdditional = identifier.matches("[0-9a-f]{64}:.+");
-        return isIdPrefix(identifier)
-                ? shortId(identifier)
-                : containerId(local)
-                        .filter(any -> !isAdditional)
-                        .map(ContainerDirectory::shortId)
-                        .orElse(identifier);
+        if (isIdPrefix(identifier)) {
+            return shortId(identifier);
+        }
+        return isAdditional
+                ? identifier
+                : containerId(local).map(ContainerDirectory::shortId).orElse(identifier);
     }
 
     private static String shortId(String id) {

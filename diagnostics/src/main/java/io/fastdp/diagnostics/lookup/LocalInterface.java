@@ -34,11 +34,9 @@ public record LocalInterface(String identifier, Optional<PodRef> pod, String por
 
     /** The best name without Docker: the identifier or its short container id. It is empty if only Docker has one. */
     public Optional<String> ownName() {
-        return containerId()
-                .map(id -> id.substring(0, DockerContainers.SHORT_ID))
-                .or(() -> Optional.of(identifier)
-                        .filter(any -> !isAnonymous())
-                        .map(ContainerDirectory::withoutNamespacePrefix));
+        return isAnonymous()
+                ? containerId().map(id -> id.substring(0, DockerContainers.SHORT_ID))
+                : Optional.of(ContainerDirectory.withoutNamespacePrefix(identifier));
     }
 
     /** The id that Docker or a container runtime gave the container, if the identifier contains it. */

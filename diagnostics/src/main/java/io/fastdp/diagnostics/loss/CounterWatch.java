@@ -116,13 +116,8 @@ public final class CounterWatch {
                     ? now.devices().unsentSince(before.devices(), each.device())
                     : ports.unsentSince(node.devices(), each.port());
             if (own != port && unsent > 0 && inner.get().isRunning()) {
-                losses.add(new Loss(
-                        LossCause.MTU_MISMATCH,
-                        name,
-                        "its MTU is " + own + " and that of its port is " + port,
-                        List.of(),
-                        unsent,
-                        false));
+                String detail = "its MTU is " + own + " and that of its port is " + port;
+                losses.add(new Loss(LossCause.MTU_MISMATCH, name, detail, List.of(), unsent, false));
             }
         }
         return losses;

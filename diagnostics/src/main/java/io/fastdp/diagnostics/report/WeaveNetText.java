@@ -14,9 +14,8 @@ public final class WeaveNetText {
     private static final Pattern PEER = Pattern.compile(PEER_NAME + "\\((.*)\\)$");
     private static final Pattern IPAM_STATUS = Pattern.compile("Service: ipam\\s+Status: (.*)");
 
-    // In these tables the first pattern that is found decides.
-
-    private static final List<Rule<ConnectionFailure>> FAILURES = List.of(
+    /** The first pattern that is found decides. */
+    private static final List<Rule> FAILURES = List.of(
             rule("^cannot connect to ourself", ConnectionFailure.SELF),
             rule("^Multiple connections to", ConnectionFailure.DUPLICATE),
             rule("password", ConnectionFailure.PASSWORD),
@@ -31,17 +30,10 @@ public final class WeaveNetText {
 
     private WeaveNetText() {}
 
-    private record Rule<T>(Pattern pattern, T code) {}
+    private record Rule(Pattern pattern, ConnectionFailure code) {}
 
-    private static <T> Rule<T> rule(String pattern, T code) {
-        return new Rule<>(Pattern.compile(pattern), code);
-    }
-
-    private static <T> Optional<T> translate(List<Rule<T>> rules, String text) {
-        return rules.stream()
-                .filter(rule -> rule.pattern().matcher(text).find())
-                .map(Rule::code)
-                .findFirst();
+    private static Rule rule(String pattern, ConnectionFailure code) {
+        return new Rule(Pattern.compile(pattern), code);
     }
 
     /** The allocator's summary on the page {@code /status}. */
@@ -55,7 +47,11 @@ public final class WeaveNetText {
     }
 
     static ConnectionFailure failure(String info) {
-        return translate(FAILURES, info).orElse(ConnectionFailure.OTHER);
+        return FAILURES.stream()
+                .filter(rule -> rule.pattern().matcher(info).find())
+                .map(Rule::code)
+                .findFirst()
+                .orElse(ConnectionFailure.OTHER);
     }
 
     /** The peer in the info text of a live connection. */

@@ -149,7 +149,7 @@ final class ContainerdConfig {
         CniSearchPaths paths = defaults(mainFile);
         for (Map.Entry<Path, TomlDocument> file : files.entrySet()) {
             // containerd converts an older file to the current format, but ignores old table names in a newer file.
-            int oldest = Math.max(1, Math.min(tables.size(), formatVersion(file.getValue())));
+            int oldest = Math.clamp(formatVersion(file.getValue()), 1, tables.size());
             for (String table : tables.subList(oldest - 1, tables.size())) {
                 List<String> list = file.getValue().texts("plugins", table, "cni", "bin_dirs");
                 Setting plugins = paths.plugins().overriddenBy("bin_dirs", list, file.getKey());

@@ -89,10 +89,10 @@ record RuntimeProcess(Path directory, String name, String executable, List<Strin
     /** The last value of a flag, as an absolute path on the host. */
     Optional<Path> pathFlag(String... names) throws IOException {
         List<String> given = flags(names);
-        if (given.isEmpty() || given.get(given.size() - 1).isEmpty()) {
+        if (given.isEmpty() || given.getLast().isEmpty()) {
             return Optional.empty();
         }
-        Path path = Path.of(given.get(given.size() - 1));
+        Path path = Path.of(given.getLast());
         return Optional.of(
                 path.isAbsolute()
                         ? path

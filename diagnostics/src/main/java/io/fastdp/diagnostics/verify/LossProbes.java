@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.verify;
 
-import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.BitSet;
@@ -36,7 +35,7 @@ final class LossProbes {
 
     /** Returns how many probes each endpoint sends to each of this many. */
     static int perTarget(int targets) {
-        return Ints.constrainToRange(BUDGET / targets, MIN_PER_TARGET, MAX_PER_TARGET);
+        return Math.clamp(BUDGET / targets, MIN_PER_TARGET, MAX_PER_TARGET);
     }
 
     /** Sends at a rate that fills no queue. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -122,7 +123,7 @@ final class PathProber {
         long end = System.nanoTime() + roundTimeout.toNanos();
         long left = roundTimeout.toNanos();
         while (replies < expected && left > 0) {
-            wait(left / 1_000_000, (int) (left % 1_000_000));
+            TimeUnit.NANOSECONDS.timedWait(this, left);
             left = end - System.nanoTime();
         }
     }

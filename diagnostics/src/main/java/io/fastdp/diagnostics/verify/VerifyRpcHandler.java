@@ -102,7 +102,6 @@ public final class VerifyRpcHandler implements Closeable {
      *     addresses
      * @param isInMesh whether a peer is in the mesh
      * @param agent the status pages of this node's agent
-     *
      */
     public VerifyRpcHandler(
             NetlinkKernel kernel,
@@ -112,7 +111,6 @@ public final class VerifyRpcHandler implements Closeable {
             StatusSource agent,
             DirectRouteSource directPaths) {
         this.kernel = kernel;
-
         this.direct = new DirectTargets(kernel, agent, directPaths);
         this.network = network;
         this.externalTargets = externalTargets;
@@ -173,20 +171,16 @@ public final class VerifyRpcHandler implements Closeable {
 
     private synchronized VerifyRpc.Endpoint begin(String number, PeerName asker)
             throws IOException, InterruptedException {
-        Run other = running;
-        if (other != null && !other.id.equals(number)) {
-            throw new IOException("it is busy with a test started by " + other.requester + ", which ends within "
+        Run current = running;
+        if (current == null) {
+            Run started = new Run(number, asker, ProbeEndpoint.open(network, run(number)));
+            running = started;
+            current = started;
+            Threads.start("fastdp-verify-end", () -> await(started));
+        } else if (!current.id.equals(number)) {
+            throw new IOException("it is busy with a test started by " + current.requester + ", which ends within "
                     + LEASE.toSeconds() + " s of its last request");
         }
-        Run current = other;
-        if (current == null) {
-            ProbeEndpoint endpoint = ProbeEndpoint.open(network, run(number));
-            current = new Run(number, asker, endpoint);
-            running = current;
-            Run started = current;
-            Threads.start("fastdp-verify-end", () -> await(started));
-        }
-
         return new VerifyRpc.Endpoint(
                 current.endpoint.address().address().getHostAddress(),
                 current.endpoint.ipv6Address().map(InetAddresses::toAddrString).orElse(""),
@@ -324,13 +318,9 @@ public final class VerifyRpcHandler implements Closeable {
 
     /** Ends the current run, if there is one. */
     @Override
-    public void close() {
-        Run last;
-        synchronized (this) {
-            last = running;
-        }
-        if (last != null) {
-            end(last.id);
+    public synchronized void close() {
+        if (running != null) {
+            end(running.id);
         }
     }
 }
