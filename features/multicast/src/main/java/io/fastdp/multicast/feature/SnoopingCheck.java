@@ -46,16 +46,20 @@ final class SnoopingCheck implements Check {
 
     /** What the agent reported about multicast snooping both at the start of the scan and at its end. */
     static Optional<MulticastReport> lasting(AgentSnapshot agent) {
-        return agent.earlier()
+        MulticastReport before = agent.earlier()
                 .flatMap(it -> it.section(MulticastReport.SECTION))
-                .flatMap(before -> agent.report()
-                        .flatMap(it -> it.section(MulticastReport.SECTION))
-                        .map(now -> new MulticastReport(
-                                now.error().filter(any -> before.error().isPresent()),
-                                now.flood().filter(any -> before.flood().equals(now.flood())),
-                                now.counts(),
-                                now.floodedPeers().stream()
-                                        .filter(Set.copyOf(before.floodedPeers())::contains)
-                                        .toList())));
+                .orElse(null);
+        if (before == null) {
+            return Optional.empty();
+        }
+        return agent.report()
+                .flatMap(it -> it.section(MulticastReport.SECTION))
+                .map(now -> new MulticastReport(
+                        before.error().isPresent() ? now.error() : Optional.empty(),
+                        before.flood().equals(now.flood()) ? now.flood() : Optional.empty(),
+                        now.counts(),
+                        now.floodedPeers().stream()
+                                .filter(Set.copyOf(before.floodedPeers())::contains)
+                                .toList()));
     }
 }

@@ -70,11 +70,8 @@ public final class FloodSampler {
                 while (System.nanoTime() - start < SAMPLE.toNanos()) {
                     poll.await(POLL_MILLIS);
                     for (PacketTap.Packet packet : tap.receive()) {
-                        tally.add(
-                                edges.getOrDefault(packet.link(), Edge.HOST),
-                                packet.outgoing(),
-                                packet.octets(),
-                                packet.length());
+                        Edge edge = edges.getOrDefault(packet.link(), Edge.HOST);
+                        tally.add(edge, packet.outgoing(), packet.octets(), packet.length());
                     }
                 }
                 bytes = edgeBytes(bridge) - before;
@@ -94,9 +91,10 @@ public final class FloodSampler {
         if (device.equals(bridge)) {
             return Optional.of(Edge.HOST);
         }
-        return device.equals(DeviceNames.ROUTER_PORT)
-                ? Optional.of(Edge.SHARED_PORT)
-                : Optional.of(Edge.TUNNEL).filter(any -> DeviceNames.isTunnel(device));
+        if (device.equals(DeviceNames.ROUTER_PORT)) {
+            return Optional.of(Edge.SHARED_PORT);
+        }
+        return DeviceNames.isTunnel(device) ? Optional.of(Edge.TUNNEL) : Optional.empty();
     }
 
     private static long edgeBytes(String bridge) throws IOException {

@@ -1,6 +1,6 @@
 package io.fastdp.multicast.gossip;
 
-import com.google.common.collect.Comparators;
+import io.fastdp.base.retry.Backoff;
 import io.fastdp.mesh.connection.MeshScheduler;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerSession {
     static final Duration FIRST_TIMEOUT = Duration.ofMillis(500);
 
-    private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(16);
+    private static final Backoff TIMEOUTS = new Backoff(FIRST_TIMEOUT, Duration.ofSeconds(16));
 
     /** A peer that has never answered is taken not to snoop after so many probes, which take about 80 s. */
     private static final int MAX_UNANSWERED_PROBES = 10;
@@ -265,9 +265,7 @@ final class PeerSession {
         if (isInSync() && acknowledged == context.own().sequence()) {
             resetBackoff();
         } else if (timer == null && (snoops || attempts < MAX_UNANSWERED_PROBES)) {
-            int doublings = Math.max(0, Math.min(attempts, MAX_UNANSWERED_PROBES) - 1);
-            Duration timeout = Comparators.min(FIRST_TIMEOUT.multipliedBy(1L << doublings), LONGEST_TIMEOUT);
-            timer = context.scheduler().schedule(timeout, this::onTimeout);
+            timer = context.scheduler().schedule(TIMEOUTS.delay(attempts - 1), this::onTimeout);
         }
         Subscription current =
                 isInSync() || !snoops ? held : new Subscription(held.groups(), Optional.of(FloodReason.OUT_OF_SYNC));

@@ -151,7 +151,7 @@ public final class MembershipTable {
                 learning = true;
                 port.learn();
             }
-            default -> port.routerUntil = now + Timers.ROUTER;
+            case Message.RouterSeen _ -> port.routerUntil = now + Timers.ROUTER;
         }
     }
 

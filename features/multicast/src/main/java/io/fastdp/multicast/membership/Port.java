@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /** The membership table's state of one container's bridge port, or of the host itself. Times are milliseconds. */
@@ -32,7 +33,7 @@ final class Port {
     long audited;
 
     /** The groups whose subscribers fell silent without a leave, in the order in which they are next asked for. */
-    private final Set<Group> silent = new LinkedHashSet<>();
+    private final SequencedSet<Group> silent = new LinkedHashSet<>();
 
     private long nextSilentPoll;
 
@@ -98,7 +99,7 @@ final class Port {
             nextSilentPoll = now + Timers.SILENT_POLL;
         }
         if (silent.add(group) && silent.size() > MAX_SILENT_GROUPS) {
-            silent.remove(silent.iterator().next());
+            silent.removeFirst();
         }
     }
 
@@ -111,9 +112,8 @@ final class Port {
 
     /** Asks for one group only, since any answer leads to a general query. */
     private void pollSilent(long now) {
-        Group group = silent.iterator().next();
-        silent.remove(group);
-        silent.add(group);
+        Group group = silent.getFirst();
+        silent.addLast(group);
         ask(group);
         nextSilentPoll = now + Timers.SILENT_POLL;
     }

@@ -1,5 +1,6 @@
 package io.fastdp.multicast.plan;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.ForwardingState;
@@ -87,10 +88,9 @@ final class DownstreamPeers {
     private void track(Inputs in, Duration now) {
         Set<Route> current = in.currentRoutes();
         Set<PeerName> relayedToForHeld = new HashSet<>();
-        in.held
-                .byName()
-                .values()
-                .forEach(held -> relayedToForHeld.addAll(held.entry().broadcastTo()));
+        for (HeldPeer held : in.held.byName().values()) {
+            relayedToForHeld.addAll(held.entry().broadcastTo());
+        }
         Set<PeerName> relayedTo = new HashSet<>(relayedToForHeld);
         in.live.peers().values().forEach(entry -> relayedTo.addAll(entry.broadcastTo()));
         Set<Route> all = new HashSet<>(routes.keySet());
@@ -115,7 +115,7 @@ final class DownstreamPeers {
                 kept.put(route, lease);
             } else if (now.compareTo(lease.until()) < 0) {
                 kept.put(route, lease);
-                nextExpiry = lease.until().compareTo(nextExpiry) < 0 ? lease.until() : nextExpiry;
+                nextExpiry = Comparators.min(nextExpiry, lease.until());
             }
         }
         routes = kept;
@@ -151,17 +151,9 @@ final class DownstreamPeers {
     }
 
     /** The view of the mesh, and the parts of the forwarding state that concern routes. */
-    private static final class Inputs {
-        private final MeshView view;
-        private final RoutingTable live;
-        private final HeldPeers held;
-        private final ImmutableSet<PeerName> departed;
-
+    private record Inputs(MeshView view, RoutingTable live, HeldPeers held, ImmutableSet<PeerName> departed) {
         Inputs(MeshView view, ForwardingState state) {
-            this.view = view;
-            this.live = state.live();
-            this.held = state.held();
-            this.departed = state.endpoints().departed();
+            this(view, state.live(), state.held(), state.endpoints().departed());
         }
 
         @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost as much as the work that it saves.

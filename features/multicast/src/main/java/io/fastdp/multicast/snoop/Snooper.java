@@ -154,7 +154,7 @@ public final class Snooper implements Closeable {
                 return;
             }
             long untilTimer = table.nextTimer().minus(now()).toMillis() + 1;
-            poll.await((int) Math.max(0, Math.min(untilTimer, TICK.toMillis())));
+            poll.await(Math.clamp(untilTimer, 0, (int) TICK.toMillis()));
         }
     }
 

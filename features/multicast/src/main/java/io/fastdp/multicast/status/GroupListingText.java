@@ -1,6 +1,7 @@
 package io.fastdp.multicast.status;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.text.Columns;
 import io.fastdp.base.text.Plural;
@@ -13,7 +14,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * Renders a {@link GroupListing} for a terminal. Unless everything is asked for, the text fits one screen, and says what
@@ -61,8 +61,7 @@ public final class GroupListingText {
                                 + LogMessageFormatter.singleLine(error))));
         int room = SCREEN - after.size();
         List<String> lines = listing.group().isPresent() ? oneGroup(room) : allGroups(room);
-        return String.join("\n", lines) + "\n"
-                + after.stream().map(line -> line + "\n").collect(Collectors.joining());
+        return String.join("\n", Iterables.concat(lines, after)) + "\n";
     }
 
     private List<String> allGroups(int room) {
@@ -74,7 +73,7 @@ public final class GroupListingText {
                             : "No multicast group is known. The nodes below may have subscribers.");
         }
         // The heading and up to three lines of remarks take the rest.
-        List<Entry> shown = first(groups, room - 4);
+        List<Entry> shown = first(groups, Math.max(MIN_ROWS, room - 4));
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "SUBSCRIBERS", "ON THIS NODE", "ON OTHER NODES"));
         boolean shortened = false;
@@ -111,14 +110,8 @@ public final class GroupListingText {
         }
         // The summary, a blank line, the heading and one remark take the rest.
         int rowsInAll = Math.max(MIN_ROWS, room - 4);
-        List<Subscriber> local = all
-                ? entry.local()
-                : entry.local().stream()
-                        .limit(Math.max(rowsInAll / 2, rowsInAll - entry.nodeCount()))
-                        .toList();
-        List<SubscribedNode> others = all
-                ? entry.nodes()
-                : entry.nodes().stream().limit(rowsInAll - local.size()).toList();
+        List<Subscriber> local = first(entry.local(), Math.max(rowsInAll / 2, rowsInAll - entry.nodeCount()));
+        List<SubscribedNode> others = first(entry.nodes(), rowsInAll - local.size());
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "SUBSCRIBERS"));
         local.forEach(subscriber -> rows.add(List.of(THIS_NODE, label(subscriber, subscriber.addresses()))));
@@ -151,7 +144,7 @@ public final class GroupListingText {
         }
         List<String> lines = new ArrayList<>(
                 List.of("", "Also sent to the nodes of these groups, which have the same MAC address:"));
-        List<Entry> shown = aliases.stream().limit(all ? aliases.size() : 2).toList();
+        List<Entry> shown = first(aliases, 2);
         for (Entry alias : shown) {
             List<String> nodes = new ArrayList<>(alias.localCount() > 0 ? List.of(THIS_NODE) : List.of());
             nodes.addAll(labels(alias.nodes()));
@@ -184,8 +177,8 @@ public final class GroupListingText {
         return Collections.unmodifiableList(lines);
     }
 
-    private <T> List<T> first(List<T> rows, int room) {
-        return all ? rows : rows.stream().limit(Math.max(MIN_ROWS, room)).toList();
+    private <T> List<T> first(List<T> rows, int limit) {
+        return all ? rows : rows.stream().limit(limit).toList();
     }
 
     /** The first name, and as many more as fit. */

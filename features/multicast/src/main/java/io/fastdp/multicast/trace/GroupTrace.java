@@ -133,10 +133,7 @@ public record GroupTrace(
             case NO_ADDRESS -> sender.isRunning() && sender.address().isEmpty();
             case NO_ROUTE -> needsRoute && sender.routedBy().isEmpty();
             case OTHER_INTERFACE ->
-                needsRoute
-                        && sender.routedBy()
-                                .filter(device -> !device.equals(sender.device()))
-                                .isPresent();
+                needsRoute && !sender.routedBy().orElse(sender.device()).equals(sender.device());
             case REFUSED -> sendError.isPresent();
             case NOT_ALLOWED -> sender.isPod() && !view.isAllowed();
             case ISOLATED ->
@@ -176,18 +173,16 @@ public record GroupTrace(
 
     /** How many members the nodes have not listed. */
     int omitted() {
-        return nodes.stream()
-                .flatMap(node -> node.members().stream())
-                .mapToInt(NodeMembers::omitted)
-                .sum();
+        return reported().mapToInt(NodeMembers::omitted).sum();
     }
 
     /** How many subscribers are in other networks. No other method counts them. */
     int isolated() {
-        return nodes.stream()
-                .flatMap(node -> node.members().stream())
-                .mapToInt(each -> each.isolated().orElse(0))
-                .sum();
+        return reported().mapToInt(each -> each.isolated().orElse(0)).sum();
+    }
+
+    private Stream<NodeMembers> reported() {
+        return nodes.stream().flatMap(node -> node.members().stream());
     }
 
     /** How many subscribers are known. */

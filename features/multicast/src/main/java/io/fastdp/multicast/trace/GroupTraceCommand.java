@@ -58,16 +58,9 @@ public record GroupTraceCommand(FeatureCommands.Context context) {
     private int trace(String source, InetAddress group, int port, Arguments options) throws IOException {
         Tracer.requirePrivilege();
         Tracer.Agent client = context.traceAgent();
-        GroupTrace trace = new GroupTracer(client, new SecureRandom())
-                .trace(
-                        LocalSource.resolve(
-                                NetlinkKernel.host(),
-                                source,
-                                client,
-                                context.containersOfNetwork(),
-                                options.hostResources()),
-                        group,
-                        port);
+        LocalSource sender = LocalSource.resolve(
+                NetlinkKernel.host(), source, client, context.containersOfNetwork(), options.hostResources());
+        GroupTrace trace = new GroupTracer(client, new SecureRandom()).trace(sender, group, port);
         GroupTraceFormatter page = new GroupTraceFormatter(trace);
         context.console().out().print(options.has(Option.JSON) ? page.json() + "\n" : page.text());
         return switch (trace.outcome()) {

@@ -1,6 +1,8 @@
 package io.fastdp.multicast.trace;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Multimaps;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
@@ -17,12 +19,10 @@ import io.fastdp.multicast.trace.NodeMembers.Member;
 import java.net.Inet6Address;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Formats a {@link GroupTrace} as text that fits one screen, or as JSON, which omits nothing. Pure. */
@@ -45,8 +45,8 @@ public final class GroupTraceFormatter {
             this(name, verdict, what, Optional.empty());
         }
 
-        Row(String name, String verdict, String what, String toDo) {
-            this(name, verdict, what, Optional.of(toDo));
+        Row advising(String advice) {
+            return new Row(name, verdict, what, Optional.of(advice));
         }
     }
 
@@ -95,6 +95,8 @@ public final class GroupTraceFormatter {
     private String headline() {
         long subscribers = trace.subscribers();
         String reached = subscribers == 1 ? "its subscriber" : "all " + subscribers + " subscribers";
+        String missed =
+                subscribers == 1 ? "its subscriber" : trace.missed().size() + " of " + subscribers + " subscribers";
         String unknown = "the subscribers of " + Plural.of(trace.unknown().size(), "node") + " are unknown";
         return connection() + ": "
                 + switch (trace.outcome()) {
@@ -103,11 +105,7 @@ public final class GroupTraceFormatter {
                     case LOST ->
                         firstFault()
                                 .map(step -> "is lost: " + step.name() + " " + step.what())
-                                .orElse(
-                                        subscribers == 1
-                                                ? "misses its subscriber"
-                                                : "misses " + trace.missed().size() + " of " + subscribers
-                                                        + " subscribers");
+                                .orElse("misses " + missed);
                     case LEFT ->
                         trace.agentError().isPresent()
                                 ? "leaves the sender; its arrival cannot be observed from here"
@@ -156,46 +154,39 @@ public final class GroupTraceFormatter {
 
     private Row step(SenderFault fault) {
         boolean isIpv6 = trace.group() instanceof Inet6Address;
+        String device = sender.device();
         // Linux puts a route for ff00::/8 on every interface into the table "local", which it consults first.
         String route = isIpv6
-                ? "'ip -6 route add multicast " + group() + " dev " + sender.device() + " table local'"
-                : "'ip route add " + group() + " dev " + sender.device() + "'";
-        String select = "run " + route + " in " + sender.name() + ", or make the program select " + sender.device();
+                ? "'ip -6 route add multicast " + group() + " dev " + device + " table local'"
+                : "'ip route add " + group() + " dev " + device + "'";
+        String select = "run " + route + " in " + sender.name() + ", or make the program select " + device;
         return switch (fault) {
             case INTERFACE_DOWN ->
-                new Row(
-                        sender.device(),
-                        STOPS,
-                        "is down, or its port on the bridge is",
-                        "set both up with 'ip link set'");
+                new Row(device, STOPS, "is down, or its port on the bridge is")
+                        .advising("set both up with 'ip link set'");
             case NO_ADDRESS ->
-                new Row(
-                        sender.device(),
-                        STOPS,
-                        "has no " + (isIpv6 ? "IPv6" : "IPv4") + " address",
-                        "use a group of the other IP family, or give " + sender.name() + " such an address");
-            case NO_ROUTE -> new Row("routing table", STOPS, "has no route for the group", select);
+                new Row(device, STOPS, "has no " + (isIpv6 ? "IPv6" : "IPv4") + " address")
+                        .advising("use a group of the other IP family, or give " + sender.name() + " such an address");
+            case NO_ROUTE -> new Row("routing table", STOPS, "has no route for the group").advising(select);
             case OTHER_INTERFACE ->
                 new Row(
-                        "routing table",
-                        STOPS,
-                        "chooses " + sender.routedBy().orElseThrow() + ", but fastdp's interface is " + sender.device(),
-                        select);
+                                "routing table",
+                                STOPS,
+                                "chooses " + sender.routedBy().orElseThrow() + ", but fastdp's interface is " + device)
+                        .advising(select);
             case REFUSED ->
                 new Row(
-                        sender.device(),
-                        STOPS,
-                        "does not send it: the kernel reports "
-                                + trace.sendError().orElseThrow(),
-                        "look for a rule that drops it: 'nft list ruleset' in " + sender.name());
+                                device,
+                                STOPS,
+                                "does not send it: the kernel reports "
+                                        + trace.sendError().orElseThrow())
+                        .advising("look for a rule that drops it: 'nft list ruleset' in " + sender.name());
             case NOT_ALLOWED ->
-                new Row(
-                        "agent",
-                        STOPS,
-                        "drops all multicast from pods, because it runs with --allow-mcast=false",
-                        "remove that flag from the agent on " + trace.ownNode());
+                new Row("agent", STOPS, "drops all multicast from pods, because it runs with --allow-mcast=false")
+                        .advising("remove that flag from the agent on " + trace.ownNode());
             case ISOLATED ->
-                new Row("network policy", STOPS, "blocks the sender's multicast", explain(sender.name(), group()));
+                new Row("network policy", STOPS, "blocks the sender's multicast")
+                        .advising(explain(sender.name(), group()));
         };
     }
 
@@ -231,11 +222,12 @@ public final class GroupTraceFormatter {
                     "cannot be asked for the copies and the subscribers: "
                             + trace.agentError().get()));
         }
-        if (trace.senderFaults().stream().anyMatch(SenderFault::isOnNode)) {
-            return trace.senderFaults().stream()
-                    .filter(SenderFault::isOnNode)
-                    .map(this::step)
-                    .toList();
+        List<Row> faults = trace.senderFaults().stream()
+                .filter(SenderFault::isOnNode)
+                .map(this::step)
+                .toList();
+        if (!faults.isEmpty()) {
+            return faults;
         }
         String what = trace.isAlwaysFlooded()
                 ? "never applies to this group, so every node gets a copy"
@@ -253,18 +245,15 @@ public final class GroupTraceFormatter {
         if (!trace.isProbeSent()) {
             return List.of();
         }
-        Map<String, List<Copy>> alike = new LinkedHashMap<>();
-        trace.copies().stream()
-                .sorted(Comparator.comparing((Copy copy) -> !hasSubscribers(copy)))
-                .forEach(copy -> alike.computeIfAbsent(
-                                hasSubscribers(copy) && isFiltered()
-                                        ? copy.neighbour().peer()
-                                        : what(copy),
-                                key -> new ArrayList<>())
-                        .add(copy));
+        List<Copy> sorted = trace.copies().stream()
+                .sorted(Comparator.comparing(copy -> !hasSubscribers(copy)))
+                .toList();
+        ImmutableListMultimap<String, Copy> alike = Multimaps.index(
+                sorted,
+                copy -> hasSubscribers(copy) && isFiltered() ? copy.neighbour().peer() : what(copy));
         List<Row> rows = new ArrayList<>();
         int others = 0;
-        for (List<Copy> copies : alike.values()) {
+        for (List<Copy> copies : Multimaps.asMap(alike).values()) {
             Copy first = copies.get(0);
             List<Node> neighbours = copies.stream().map(Copy::neighbour).toList();
             // The spared neighbours are the effect of snooping, so their first row is always shown.
@@ -276,7 +265,8 @@ public final class GroupTraceFormatter {
                 others += copies.size();
             }
         }
-        return withRest(rows, others, "neighbour");
+        addRest(rows, others, "neighbour");
+        return rows;
     }
 
     private static Row merged(List<Node> nodes, String verdict, String what) {
@@ -285,14 +275,10 @@ public final class GroupTraceFormatter {
                 : new Row(Plural.of(nodes.size(), "node"), verdict, names(nodes) + ": " + what);
     }
 
-    private static List<Row> withRest(List<Row> rows, long others, String noun) {
-        return others == 0
-                ? rows
-                : Stream.concat(
-                                rows.stream(),
-                                Stream.of(
-                                        new Row("", "", "and " + Plural.of(others, "more " + noun) + " (see --json)")))
-                        .toList();
+    private static void addRest(List<Row> rows, long others, String noun) {
+        if (others != 0) {
+            rows.add(new Row("", "", "and " + Plural.of(others, "more " + noun) + " (see --json)"));
+        }
     }
 
     private boolean isFiltered() {
@@ -356,13 +342,10 @@ public final class GroupTraceFormatter {
     }
 
     private List<Row> subscriberRows() {
-        List<Row> listed = worstFirst().limit(MAX_ROWS).map(this::row).toList();
-        List<Row> rows = new ArrayList<>(
-                withRest(listed, (long) trace.joined().size() - listed.size() + trace.omitted(), "subscriber"));
-        trace.unknown().stream()
-                .collect(Collectors.groupingBy(this::whyUnknown, LinkedHashMap::new, Collectors.toList()))
-                .entrySet()
-                .stream()
+        List<Row> rows =
+                new ArrayList<>(worstFirst().limit(MAX_ROWS).map(this::row).toList());
+        addRest(rows, (long) trace.joined().size() - rows.size() + trace.omitted(), "subscriber");
+        Multimaps.asMap(Multimaps.index(trace.unknown(), this::whyUnknown)).entrySet().stream()
                 .limit(MAX_ROWS)
                 .forEach(alike -> rows.add(merged(alike.getValue(), UNKNOWN, alike.getKey())));
         return rows;
@@ -375,61 +358,47 @@ public final class GroupTraceFormatter {
 
     private Row row(Joined joined) {
         Member member = joined.member();
+        String name = member.name();
         String on = "on " + joined.node().name();
         if (!member.isSubscriber()) {
-            return new Row(
-                    member.name(),
-                    "ignores",
-                    on + "; it has joined on " + member.joinedOn() + ", but fastdp's interface is " + member.device(),
-                    "make the program in " + member.name() + " join the group on " + member.device());
-        }
-        if (member.isMissed() && member.blocked().isPresent()) {
-            return new Row(
-                    member.name(), "missed", on + "; a network policy blocks it", explain(group(), member.name()));
+            String what = "; it has joined on " + member.joinedOn() + ", but fastdp's interface is " + member.device();
+            return new Row(name, "ignores", on + what)
+                    .advising("make the program in " + name + " join the group on " + member.device());
         }
         if (member.isMissed()) {
-            return missed(member.name(), joined.node());
+            return missed(member, joined.node());
         }
         return member.listens()
-                ? new Row(member.name(), "reached", on)
-                : new Row(
-                        member.name(),
-                        "reached",
-                        on + "; no program there listens at port " + trace.port(),
-                        "compare the ports of the sender and of " + member.name() + ": 'ss -lun' there lists them");
+                ? new Row(name, "reached", on)
+                : new Row(name, "reached", on + "; no program there listens at port " + trace.port())
+                        .advising("compare the ports of the sender and of " + name + ": 'ss -lun' there lists them");
     }
 
-    private Row missed(String name, Node node) {
+    private Row missed(Member member, Node node) {
+        String here = trace.ownNode();
         String there = node.name();
-        String on = "on " + there + "; ";
+        Function<String, Row> because = why -> new Row(member.name(), "missed", "on " + there + "; " + why);
+        if (member.blocked().isPresent()) {
+            return because.apply("a network policy blocks it").advising(explain(group(), member.name()));
+        }
         return switch (trace.lossAt(node)) {
-            case NOT_SENT -> new Row(name, "missed", on + "the probe was not sent");
+            case NOT_SENT -> because.apply("the probe was not sent");
             case NO_PATH ->
-                new Row(
-                        name,
-                        "missed",
-                        on + trace.ownNode() + " has no path to that node",
-                        "run 'fastdp doctor' on " + trace.ownNode() + " and on " + there);
+                because.apply(here + " has no path to that node")
+                        .advising("run 'fastdp doctor' on " + here + " and on " + there);
             case WITHHELD ->
-                new Row(
-                        name,
-                        "missed",
-                        on + "no announcement of its membership has reached " + trace.ownNode(),
-                        "check 'fastdp status multicast' on " + there + ", and that no firewall in " + name
-                                + " drops IGMP or MLD");
+                because.apply("no announcement of its membership has reached " + here)
+                        .advising("check 'fastdp status multicast' on " + there + ", and that no firewall in "
+                                + member.name() + " drops IGMP or MLD");
             case BETWEEN_NODES ->
-                new Row(
-                        name,
-                        "missed",
-                        on + "the probe does not reach that node",
-                        "'fastdp verify' shows whether unicast to " + there + " fails too; if not, look for a rule that"
-                                + " drops multicast on " + trace.ownNode() + ": 'nft list ruleset'");
+                because.apply("the probe does not reach that node")
+                        .advising("'fastdp verify' shows whether unicast to " + there
+                                + " fails too; if not, look for a rule that drops multicast on " + here
+                                + ": 'nft list ruleset'");
             case ON_ITS_NODE ->
-                new Row(
-                        name,
-                        "missed",
-                        on + "the probe reaches that node, but its bridge does not pass it on",
-                        "look for a rule that drops multicast on " + there + ": 'nft list ruleset', 'fastdp doctor'");
+                because.apply("the probe reaches that node, but its bridge does not pass it on")
+                        .advising("look for a rule that drops multicast on " + there
+                                + ": 'nft list ruleset', 'fastdp doctor'");
         };
     }
 

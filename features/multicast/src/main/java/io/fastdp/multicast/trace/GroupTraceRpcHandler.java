@@ -60,7 +60,11 @@ public record GroupTraceRpcHandler(
      *
      * @param passage where the probe is passed to it; empty if it has joined on another interface
      */
-    private record Joined(Member member, Optional<Passage> passage) {}
+    private record Joined(Member member, Optional<Passage> passage) {
+        Member after(Set<Passage> seen) {
+            return passage.filter(seen::contains).isPresent() ? member.asDelivered() : member;
+        }
+    }
 
     /** One direction of a device of the host. */
     private record Passage(LinkIndex link, boolean outgoing) {}
@@ -121,14 +125,8 @@ public record GroupTraceRpcHandler(
         List<Passage> expected =
                 joined.stream().flatMap(each -> each.passage().stream()).toList();
         Set<Passage> seen = capture(probe, expected);
-        return NodeMembers.of(
-                        !seen.isEmpty(),
-                        joined.stream()
-                                .map(each ->
-                                        each.passage().filter(seen::contains).isPresent()
-                                                ? each.member().asDelivered()
-                                                : each.member())
-                                .toList())
+        List<Member> members = joined.stream().map(each -> each.after(seen)).toList();
+        return NodeMembers.of(!seen.isEmpty(), members)
                 .withIsolated(isolated.size())
                 .withBlockedSender(blocksSender);
     }

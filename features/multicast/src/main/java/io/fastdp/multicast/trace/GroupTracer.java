@@ -41,7 +41,7 @@ import java.util.random.RandomGenerator;
  * source's routing table says, so that one trace shows a wrong route and the faults behind it. Meanwhile every node
  * reports its subscribers, and whether a probe reached them. Confined to one thread.
  */
-public final class GroupTracer {
+public record GroupTracer(Tracer.Agent agent, RandomGenerator random) {
     /** The port of the discard service (RFC 863). The subscribers' programs do not see a probe to it. */
     private static final int DISCARD_PORT = 9;
 
@@ -50,14 +50,6 @@ public final class GroupTracer {
     private static final Duration READ_TIME = Duration.ofSeconds(5);
 
     private static final int RECEIVE_BYTES = 4096;
-
-    private final Tracer.Agent agent;
-    private final RandomGenerator random;
-
-    public GroupTracer(Tracer.Agent agent, RandomGenerator random) {
-        this.agent = agent;
-        this.random = random;
-    }
 
     /**
      * Traces a group. Needs {@code CAP_SYS_ADMIN}.
@@ -112,14 +104,9 @@ public final class GroupTracer {
             }
         } while (!Uninterruptibles.awaitUninterruptibly(done, RESEND_INTERVAL));
         try {
+            List<Node> nodes = nodes(router, replies.join());
             return new GroupTrace(
-                    probe.group(),
-                    port,
-                    sender,
-                    error.map(Errno::toString),
-                    Optional.empty(),
-                    view,
-                    nodes(router, replies.join()));
+                    probe.group(), port, sender, error.map(Errno::toString), Optional.empty(), view, nodes);
         } catch (CompletionException e) {
             throw e.getCause() instanceof UncheckedIOException cause ? cause.getCause() : new IOException(e.getCause());
         }
@@ -158,10 +145,7 @@ public final class GroupTracer {
                     reply.node(),
                     isSelf,
                     via,
-                    connection
-                            .flatMap(ConnectionReport::overlay)
-                            .filter("sleeve"::equals)
-                            .isPresent(),
+                    connection.flatMap(ConnectionReport::overlay).equals(Optional.of("sleeve")),
                     connection.filter(ConnectionReport::encrypted).isPresent(),
                     members,
                     trouble));

@@ -81,7 +81,6 @@ record NodeMembers(
     }
 
     NodeMembers withBlockedSender(boolean isBlocked) {
-        return new NodeMembers(
-                arrived, members, omitted, isolated, Optional.of(true).filter(any -> isBlocked));
+        return new NodeMembers(arrived, members, omitted, isolated, isBlocked ? Optional.of(true) : Optional.empty());
     }
 }
