@@ -8,7 +8,6 @@ import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftVerdict;
-import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.table.Chain;
 import io.fastdp.policy.table.Field;
 import io.fastdp.policy.table.Match;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Builds the nftables table that keeps pods from spoofing their source address, by which network policies identify
@@ -64,7 +62,6 @@ record AntiSpoofingTable(CompilerSettings settings) {
      * @param limited those of the isolated ones that may be denied connections to their own node
      */
     Table table(
-            TableName id,
             Collection<AttachedContainer> pods,
             Set<AttachedContainer> isolated,
             Set<AttachedContainer> limited,
@@ -89,7 +86,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
         if (!isolated.isEmpty() || settings.multicast() == MulticastMode.FORBIDDEN) {
             chains.add(Chain.at(NftHook.FORWARD, HookPriority.POLICY_UNROUTED, "unrouted", forwarded(multicast)));
         }
-        return Table.of(id, List.of(REFUSE, MulticastChains.REFUSE), sets, chains);
+        return Table.of(PolicyState.GUARD, List.of(REFUSE, MulticastChains.REFUSE), sets, chains);
     }
 
     static SetSpec links(String name, Collection<AttachedContainer> of) {
@@ -163,22 +160,18 @@ record AntiSpoofingTable(CompilerSettings settings) {
         if (hasLimited) {
             // The forward hook does not see the frames for the node itself.
             rules.add(Rule.of(
-                    NftVerdict.goTo(BETWEEN),
-                    Match.in(UNROUTED, Field.IPV6_SOURCE),
-                    Match.in(LIMITED, Field.INCOMING_LINK)));
+                    NftVerdict.goTo(BETWEEN), isUnrouted(Field.IPV6_SOURCE), Match.in(LIMITED, Field.INCOMING_LINK)));
         }
-        rules.add(Rule.of(NftVerdict.ACCEPT, Match.in(UNROUTED, Field.IPV6_SOURCE)));
+        rules.add(Rule.of(NftVerdict.ACCEPT, isUnrouted(Field.IPV6_SOURCE)));
         rules.add(Rule.of(NftVerdict.goTo(REFUSE)));
         return rules;
     }
 
     private static List<Rule> betweenPods() {
-        return Stream.concat(
-                        NeighbourDiscovery.rules(NftVerdict.ACCEPT).stream(),
-                        Stream.of(
-                                Rule.of(NftVerdict.ACCEPT, FilterChains.toGroup(IpVersion.IPV6)),
-                                Rule.of(NftVerdict.DROP, Match.in(ISOLATED, Field.INCOMING_LINK)),
-                                Rule.of(NftVerdict.DROP, Match.in(ISOLATED, Field.OUTGOING_LINK))))
-                .toList();
+        List<Rule> rules = new ArrayList<>(NeighbourDiscovery.rules(NftVerdict.ACCEPT));
+        rules.add(Rule.of(NftVerdict.ACCEPT, FilterChains.toGroup(IpVersion.IPV6)));
+        rules.add(Rule.of(NftVerdict.DROP, Match.in(ISOLATED, Field.INCOMING_LINK)));
+        rules.add(Rule.of(NftVerdict.DROP, Match.in(ISOLATED, Field.OUTGOING_LINK)));
+        return rules;
     }
 }

@@ -19,6 +19,12 @@ public record ClusterMatch(
         String name,
         ClusterRule.Action action,
         boolean isPeerUnknown) {
+    static ClusterMatch of(ClusterPolicy policy, PolicyType type, ClusterRule rule, boolean isPeerUnknown) {
+        int index = rule.match().index();
+        return new ClusterMatch(
+                policy.tier(), policy.name().name(), type, index, rule.name(), rule.action(), isPeerUnknown);
+    }
+
     /** What the rule does to the connection, as a phrase for the operator. */
     public String outcome() {
         return switch (action) {

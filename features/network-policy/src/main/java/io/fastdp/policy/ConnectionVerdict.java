@@ -1,12 +1,12 @@
 package io.fastdp.policy;
 
+import com.google.common.base.Joiner;
 import io.fastdp.policy.model.ClusterRule;
 import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PolicyType;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The verdict of network policies on a connection, with the reason at each end. Both ends must allow it. Immutable.
@@ -23,30 +23,40 @@ public record ConnectionVerdict(Side egress, Side ingress) {
         return type == PolicyType.EGRESS ? egress : ingress;
     }
 
+    /** The first end that blocks the connection. */
+    public Optional<Side> blocking() {
+        return allowed() ? Optional.empty() : Optional.of(egress.reason().allowed ? ingress : egress);
+    }
+
     /** The reason for the verdict at one end. */
     public enum Reason {
-        NO_POD(true, "is not a pod"),
-        SAME_POD(true, "is the pod at the other end, and always reaches itself"),
-        OWN_NODE(true, "always reaches its own node, and is reached by it"),
-        NOT_ISOLATED(true, "is not isolated"),
-        RULE(true, "is isolated, and a rule allows it"),
-        NO_RULE(false, "is isolated, and no rule allows it"),
-        ACCEPTED(true, "is the subject of an Accept rule"),
-        DENIED(false, "is the subject of a Deny rule"),
-        UNKNOWN_POD(false, "belongs to a pod that the API server has not reported yet"),
-        // The remaining reasons are for multicast and broadcast.
-        MULTICAST_EXEMPT(true, "may use multicast, because of --allow-mcast"),
-        MULTICAST_FORBIDDEN(false, "may not send multicast, because of --allow-mcast=false"),
-        MULTICAST_DENIED(false, "is the subject of a Deny rule that no annotation lifts"),
-        ANNOTATED(true, "is isolated, and its namespace allows multicast"),
-        NOT_ANNOTATED(false, "is isolated, and its namespace does not allow multicast");
+        NO_POD(true),
+        /** A pod always reaches itself. */
+        SAME_POD(true),
+        /** A pod and its own node always reach each other. */
+        OWN_NODE(true),
+        NOT_ISOLATED(true),
+        /** The pod is isolated, and a rule allows the connection. */
+        RULE(true),
+        NO_RULE(false),
+        /** The pod is the subject of an Accept rule. */
+        ACCEPTED(true),
+        DENIED(false),
+        /** The API server has not reported the pod yet. */
+        UNKNOWN_POD(false),
+        // The remaining reasons are for multicast and broadcast. The first two follow from --allow-mcast.
+        MULTICAST_EXEMPT(true),
+        MULTICAST_FORBIDDEN(false),
+        /** The pod is the subject of a Deny rule that no annotation lifts. */
+        MULTICAST_DENIED(false),
+        /** The pod is isolated, and its namespace allows multicast. */
+        ANNOTATED(true),
+        NOT_ANNOTATED(false);
 
         private final boolean allowed;
-        private final String text;
 
-        Reason(boolean allowed, String text) {
+        Reason(boolean allowed) {
             this.allowed = allowed;
-            this.text = text;
         }
 
         public boolean allowed() {
@@ -93,8 +103,7 @@ public record ConnectionVerdict(Side egress, Side ingress) {
         private String isolatedBy() {
             return deciding()
                     .map(ClusterMatch::toString)
-                    .orElseGet(() ->
-                            isolating.stream().map(NamespacedName::toString).collect(Collectors.joining(", ")));
+                    .orElseGet(() -> Joiner.on(", ").join(isolating));
         }
 
         /** The rule of a cluster policy that accepts or denies the connection. */
@@ -102,20 +111,6 @@ public record ConnectionVerdict(Side egress, Side ingress) {
             return matches.stream()
                     .filter(each -> each.action() != ClusterRule.Action.PASS)
                     .findFirst();
-        }
-
-        @Override
-        public String toString() {
-            StringBuilder text = new StringBuilder(type.toString()).append(": ");
-            text.append(pod.map(NamespacedName::toString).orElse("the address"))
-                    .append(' ')
-                    .append(reason.text);
-            if (!isolating.isEmpty()) {
-                text.append("; isolated by ").append(isolating);
-            }
-            rule.ifPresent(each -> text.append("; allowed by ").append(each));
-            matches.forEach(each -> text.append("; ").append(each.outcome()));
-            return text.toString();
         }
     }
 
@@ -134,10 +129,4 @@ public record ConnectionVerdict(Side egress, Side ingress) {
      * @param port whether the rule allows the port
      */
     public record Miss(RuleName rule, boolean peer, boolean port) {}
-
-    /** One line for the result, and one for each end. */
-    @Override
-    public String toString() {
-        return (allowed() ? "allowed" : "refused") + "\n" + egress + "\n" + ingress;
-    }
 }

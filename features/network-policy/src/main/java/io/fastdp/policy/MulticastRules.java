@@ -41,7 +41,7 @@ record MulticastRules(MulticastMode mode, List<Range> network) {
     /** The multicast addresses and, for IPv4, the broadcast address that every subnet has. */
     static List<Range> groups(IpVersion family) {
         return Stream.concat(GROUPS.stream(), Stream.of(LIMITED_BROADCAST))
-                .filter(range -> range.first().ipVersion() == family)
+                .filter(range -> range.family() == family)
                 .toList();
     }
 
@@ -61,7 +61,7 @@ record MulticastRules(MulticastMode mode, List<Range> network) {
         return switch (mode) {
             case BY_POLICY -> Optional.empty();
             case EXEMPT -> Optional.of(Reason.MULTICAST_EXEMPT);
-            case FORBIDDEN -> Optional.of(Reason.MULTICAST_FORBIDDEN).filter(any -> type == PolicyType.EGRESS);
+            case FORBIDDEN -> type == PolicyType.EGRESS ? Optional.of(Reason.MULTICAST_FORBIDDEN) : Optional.empty();
         };
     }
 
@@ -130,14 +130,7 @@ record MulticastRules(MulticastMode mode, List<Range> network) {
                     .filter(policy -> policy.tier() == tier)
                     .flatMap(policy -> policy.rules(type).stream()
                             .filter(which)
-                            .map(rule -> new ClusterMatch(
-                                    tier,
-                                    policy.name().name(),
-                                    type,
-                                    rule.match().index(),
-                                    rule.name(),
-                                    rule.action(),
-                                    /* isPeerUnknown= */ false)))
+                            .map(rule -> ClusterMatch.of(policy, type, rule, /* isPeerUnknown= */ false)))
                     .findFirst();
         }
 
@@ -174,7 +167,7 @@ record MulticastRules(MulticastMode mode, List<Range> network) {
 
         private boolean isInside(Range range, IpBlock block) {
             Range addresses = Range.of(block.network());
-            return range.first().ipVersion() == IpVersion.of(address)
+            return range.family() == IpVersion.of(address)
                     && addresses.contains(range.first())
                     && addresses.contains(range.last());
         }

@@ -68,7 +68,6 @@ final class NodePolicyCompiler {
 
     private final CompilerSettings settings;
     private final FilterChains filter;
-    private final AntiSpoofingTable guard;
     private final PodFilter.Compiler isolations;
 
     private final TierCompiler tiers;
@@ -78,7 +77,6 @@ final class NodePolicyCompiler {
         this.settings = settings;
         this.isolations = new PodFilter.Compiler(settings);
         this.filter = new FilterChains(settings);
-        this.guard = new AntiSpoofingTable(settings);
     }
 
     boolean isLocal(ActivePod member) {
@@ -97,7 +95,9 @@ final class NodePolicyCompiler {
         private final NodeInputs now;
         private final MulticastRules multicast;
         private final List<ActivePod> local;
-        private final Set<IpVersion> families;
+        /** In a fixed order, since the names of chains follow from the order of their rules. */
+        private final Set<IpVersion> families = EnumSet.noneOf(IpVersion.class);
+
         private final TableParts table = new TableParts();
         private final List<Subject> subjects = new ArrayList<>();
         /** The containers whose policies are not known, and which get no connections. */
@@ -114,17 +114,10 @@ final class NodePolicyCompiler {
                     .filter(member -> isLocal(member)
                             || !cluster.attachments(member.pod().name()).isEmpty())
                     .toList();
-            this.families = Stream.of(
-                            local.stream()
-                                    .flatMap(member -> member.addresses().stream())
-                                    .map(IpVersion::of),
-                            cluster.attachments().stream()
-                                    .flatMap(each -> each.addresses().stream())
-                                    .map(IpVersion::of),
-                            now.own().stream().map(range -> range.first().ipVersion()))
-                    .flatMap(Function.identity())
-                    // In a fixed order, since the names of chains follow from the order of their rules.
-                    .collect(Collectors.toCollection(() -> EnumSet.noneOf(IpVersion.class)));
+            local.forEach(member -> member.addresses().forEach(address -> families.add(IpVersion.of(address))));
+            cluster.attachments()
+                    .forEach(each -> each.addresses().forEach(address -> families.add(IpVersion.of(address))));
+            now.own().forEach(range -> families.add(range.family()));
         }
 
         private Plan plan() {
@@ -262,20 +255,13 @@ final class NodePolicyCompiler {
                         family, verdicts(PolicyType.INGRESS, family).keySet()));
                 List<Range> own = own(family);
                 if (!own.isEmpty()) {
-                    SetSpec set = PolicyChain.ranges("own" + family.number(), own, FieldType.address(family));
-                    table.add(set);
-                    ownSets.put(family, set.name());
+                    ownSets.put(family, addRanges("own", family, own));
                 }
             }
             Map<IpVersion, String> network = new EnumMap<>(IpVersion.class);
             now.network().stream()
-                    .collect(Collectors.groupingBy(range -> range.first().ipVersion()))
-                    .forEach((family, ranges) -> {
-                        SetSpec set =
-                                PolicyChain.ranges("network" + family.number(), ranges, FieldType.address(family));
-                        table.add(set);
-                        network.put(family, set.name());
-                    });
+                    .collect(Collectors.groupingBy(Range::family))
+                    .forEach((family, ranges) -> network.put(family, addRanges("network", family, ranges)));
             filter.chains(families, ownSets, hasTiers(), addBroadcasters()).forEach(table::add);
             FilterChains.addPickupChains(table, families, addresses(each -> settings.resumes(each.pod())));
             BaseChains base = new BaseChains(
@@ -287,6 +273,10 @@ final class NodePolicyCompiler {
                 base.combined().forEach(table::add);
             }
             return network;
+        }
+
+        private String addRanges(String prefix, IpVersion family, List<Range> ranges) {
+            return table.add(PolicyChain.ranges(prefix + family.number(), ranges, FieldType.address(family)));
         }
 
         /** Returns the name of the set, unless it would be empty. */
@@ -349,9 +339,8 @@ final class NodePolicyCompiler {
 
         /** The node's addresses without those that pods of other nodes still have. */
         private List<Range> own(IpVersion family) {
-            List<Range> all = now.own().stream()
-                    .filter(range -> range.first().ipVersion() == family)
-                    .toList();
+            List<Range> all =
+                    now.own().stream().filter(range -> range.family() == family).toList();
             if (all.isEmpty()) {
                 return all;
             }
@@ -359,8 +348,7 @@ final class NodePolicyCompiler {
                     .filter(member -> !isLocal(member))
                     .flatMap(member -> member.addresses().stream())
                     .filter(address -> IpVersion.of(address) == family)
-                    .map(FieldValue::address)
-                    .map(key -> new Range(key, key))
+                    .map(Range::of)
                     .toList();
             return Ranges.union(all).stream()
                     .flatMap(range -> Ranges.without(range, elsewhere).stream())
@@ -388,7 +376,7 @@ final class NodePolicyCompiler {
             }
             MulticastChains blocked = new MulticastChains(
                     withoutMulticast(pods, PolicyType.EGRESS), withoutMulticast(pods, PolicyType.INGRESS));
-            return Optional.of(guard.table(PolicyState.GUARD, pods, isolated, limited, blocked));
+            return Optional.of(new AntiSpoofingTable(settings).table(pods, isolated, limited, blocked));
         }
     }
 }

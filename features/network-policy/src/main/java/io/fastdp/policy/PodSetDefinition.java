@@ -4,6 +4,7 @@ import io.fastdp.policy.model.PodSelector;
 import io.fastdp.policy.model.PortName;
 import io.fastdp.policy.table.ContentHash;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -29,7 +30,7 @@ sealed interface PodSetDefinition {
         public Selected {
             any = any.stream()
                     .distinct()
-                    .sorted((one, other) -> one.toString().compareTo(other.toString()))
+                    .sorted(Comparator.comparing(PodSelector::toString))
                     .toList();
         }
 
@@ -40,9 +41,7 @@ sealed interface PodSetDefinition {
 
         @Override
         public List<String> parts() {
-            List<String> parts = new ArrayList<>();
-            any.forEach(each -> parts.addAll(each.parts()));
-            return parts;
+            return any.stream().flatMap(each -> each.parts().stream()).toList();
         }
     }
 

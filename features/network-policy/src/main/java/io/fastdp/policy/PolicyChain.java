@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import com.google.common.collect.Lists;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.NftVerdict;
@@ -100,12 +101,11 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
     }
 
     private static Match reversed(Match match) {
-        if (match instanceof Match.In in) {
-            return new Match.In(in.key().stream().map(Field::reversed).toList(), in.set());
-        }
-        return match instanceof Match.Between between
-                ? new Match.Between(between.field().reversed(), between.first(), between.last())
-                : match;
+        return switch (match) {
+            case Match.In in -> new Match.In(Lists.transform(in.key(), Field::reversed), in.set());
+            case Match.Between(Field field, int first, int last) -> new Match.Between(field.reversed(), first, last);
+            default -> match;
+        };
     }
 
     /** A set named after its elements. It never changes: other ranges give another set. */

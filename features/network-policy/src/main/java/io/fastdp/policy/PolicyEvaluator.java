@@ -23,6 +23,8 @@ import io.fastdp.policy.model.PolicyRule;
 import io.fastdp.policy.model.PolicyRule.NamedPort;
 import io.fastdp.policy.model.PolicyRule.PortRange;
 import io.fastdp.policy.model.PolicyType;
+import io.fastdp.policy.model.PortName;
+import io.fastdp.policy.model.Protocol;
 import io.fastdp.policy.names.DnsAnswerCache;
 import io.fastdp.policy.table.Ranges.Range;
 import java.net.InetAddress;
@@ -102,7 +104,7 @@ public final class PolicyEvaluator {
 
     /** If one end is a group, the verdict is whether the other end may send to it, or receive from it. */
     public ConnectionVerdict explain(AttemptedConnection flow) {
-        return new ConnectionVerdict(side(PolicyType.EGRESS, flow), side(PolicyType.INGRESS, flow));
+        return new ConnectionVerdict(side(PolicyType.EGRESS, flow, false), side(PolicyType.INGRESS, flow, false));
     }
 
     /** Like {@link #explain}, for a destination that stands for one host even if it is a broadcast address. */
@@ -131,12 +133,12 @@ public final class PolicyEvaluator {
         List<InetAddress> listed = scope.nodes().addressesOf(node);
         List<InetAddress> present = (listed.isEmpty() ? scope.nodes().addressesOf(scope.node()) : listed)
                 .stream().filter(bridge.getClass()::isInstance).limit(1).toList();
-        NodeSourceAddress source = scope.sources().values().stream()
+        List<InetAddress> addresses = scope.sources().values().stream()
                 .filter(each -> each.node().equals(node) && bridge.getClass().isInstance(each.bridgeAddress()))
                 .findFirst()
-                .map(it -> new NodeSourceAddress(node, bridge, it.listed()))
-                .orElse(new NodeSourceAddress(node, bridge, present));
-        return withSources(Map.of(bridge, source), Map.of());
+                .map(NodeSourceAddress::listed)
+                .orElse(present);
+        return withSources(Map.of(bridge, new NodeSourceAddress(node, bridge, addresses)), Map.of());
     }
 
     private PolicyEvaluator withSources(
@@ -189,10 +191,10 @@ public final class PolicyEvaluator {
         Map<NamespacedName, ClusterPolicy> ofCluster = new HashMap<>();
         clusterPolicies.forEach(each -> ofCluster.put(each.name(), each));
         for (Policy each : more) {
-            if (each instanceof NetworkPolicy policy) {
-                all.computeIfAbsent(policy.name().namespace(), this::byName).put(policy.name(), policy);
-            } else if (each instanceof ClusterPolicy policy) {
-                ofCluster.put(policy.name(), policy);
+            switch (each) {
+                case NetworkPolicy policy ->
+                    all.computeIfAbsent(policy.name().namespace(), this::byName).put(policy.name(), policy);
+                case ClusterPolicy policy -> ofCluster.put(policy.name(), policy);
             }
         }
         Map<String, List<NetworkPolicy>> lists = new HashMap<>(assumed);
@@ -300,22 +302,6 @@ public final class PolicyEvaluator {
                 .toList();
     }
 
-    /**
-     * The tracked connections that must be terminated after a change.
-     *
-     * @param tracked with their endpoints as this node sees them
-     * @param strict whether to terminate connections that policies no longer allow; otherwise they continue
-     * @param released addresses that pods have given up, whose next owner must not inherit their connections
-     */
-    public List<AttemptedConnection> ended(
-            Collection<AttemptedConnection> tracked, boolean strict, Set<InetAddress> released) {
-        return tracked.stream()
-                .filter(flow -> released.contains(flow.source())
-                        || released.contains(flow.destination())
-                        || (strict && !explain(flow).allowed()))
-                .toList();
-    }
-
     /** The node of the pod that has an address; empty if no pod has it. */
     public Optional<String> nodeOf(InetAddress address) {
         return cluster.at(address).map(member -> member.pod().node());
@@ -344,10 +330,6 @@ public final class PolicyEvaluator {
         return new MulticastRules(scope.multicast(), scope.network());
     }
 
-    private Side side(PolicyType type, AttemptedConnection flow) {
-        return side(type, flow, false);
-    }
-
     private Side side(PolicyType type, AttemptedConnection flow, boolean isUnicast) {
         boolean isSource = type == PolicyType.EGRESS;
         InetAddress own = isSource ? flow.source() : flow.destination();
@@ -366,9 +348,7 @@ public final class PolicyEvaluator {
         }
         List<NetworkPolicy> isolating = isolating(pod, type);
         List<ClusterMatch> matches = clusterMatches(pod.name(), type, flow, !isolating.isEmpty());
-        Action action = matches.isEmpty()
-                ? Action.PASS
-                : matches.get(matches.size() - 1).action();
+        Action action = matches.isEmpty() ? Action.PASS : matches.getLast().action();
         Optional<RuleName> rule = Optional.empty();
         Reason reason;
         if (action != Action.PASS) {
@@ -430,14 +410,7 @@ public final class PolicyEvaluator {
         boolean mayHavePort = hasPort
                 || (type == PolicyType.EGRESS && conditions.ports().stream().anyMatch(NamedPort.class::isInstance));
         return isMatch || (mayHavePort && rule.deniesUnknownPeers() && isUnknownPeer(other))
-                ? Optional.of(new ClusterMatch(
-                        policy.tier(),
-                        policy.name().name(),
-                        type,
-                        conditions.index(),
-                        rule.name(),
-                        rule.action(),
-                        !isMatch))
+                ? Optional.of(ClusterMatch.of(policy, type, rule, !isMatch))
                 : Optional.empty();
     }
 
@@ -458,34 +431,32 @@ public final class PolicyEvaluator {
     }
 
     private boolean matches(PolicyPeer peer, PolicyType type, InetAddress address) {
-        if (peer instanceof IpBlock block) {
-            if (type == PolicyType.EGRESS) {
-                return block.contains(address);
-            }
-            NodeSourceAddress node = scope.sources().get(address);
-            NodeSourceAddress forwarder =
-                    block.includesForwarded() ? scope.forwarders().get(address) : null;
-            return node != null
-                    ? node.isIn(block)
-                    : block.contains(address) || (forwarder != null && forwarder.isIn(block));
-        }
-        if (peer instanceof NodeSelector selector) {
-            return scope.nodes().matches(selector, address);
-        }
-        return peer instanceof PodSelector selector
-                && cluster.at(address).filter(pod -> pod.matches(selector)).isPresent();
+        return switch (peer) {
+            case IpBlock block -> type == PolicyType.EGRESS ? block.contains(address) : matchesSource(block, address);
+            case NodeSelector selector -> scope.nodes().matches(selector, address);
+            case PodSelector selector ->
+                cluster.at(address).filter(pod -> pod.matches(selector)).isPresent();
+            case DomainName _ -> false;
+        };
+    }
+
+    private boolean matchesSource(IpBlock block, InetAddress address) {
+        NodeSourceAddress node = scope.sources().get(address);
+        NodeSourceAddress forwarder =
+                block.includesForwarded() ? scope.forwarders().get(address) : null;
+        return node != null
+                ? node.isIn(block)
+                : block.contains(address) || (forwarder != null && forwarder.isIn(block));
     }
 
     private boolean matches(PolicyRule.Ports ports, AttemptedConnection flow) {
-        if (ports instanceof PortRange range) {
-            return range.protocol().number() == flow.protocol()
-                    && range.first() <= flow.port()
-                    && flow.port() <= range.last();
-        }
-        return ports instanceof NamedPort named
-                && named.name().protocol().number() == flow.protocol()
-                && cluster.at(flow.destination()).stream()
-                        .flatMap(pod -> pod.pod().ports().stream())
-                        .anyMatch(port -> port.name().equals(named.name()) && port.number() == flow.port());
+        return switch (ports) {
+            case PortRange(Protocol protocol, int first, int last) ->
+                protocol.number() == flow.protocol() && first <= flow.port() && flow.port() <= last;
+            case NamedPort(PortName name) ->
+                name.protocol().number() == flow.protocol()
+                        && cluster.at(flow.destination()).stream()
+                                .anyMatch(member -> member.pod().ports().contains(new Pod.Port(name, flow.port())));
+        };
     }
 }

@@ -227,15 +227,14 @@ final class PolicyObjectCache {
         Set<String> uids = fixed.get(address);
         return uids == null
                 ? all
-                : all.stream()
-                        .filter(name -> Optional.ofNullable(pods.get(name))
-                                .filter(pod -> holds(pod, uids))
-                                .isPresent())
-                        .toList();
+                : all.stream().filter(name -> holds(pods.get(name), uids)).toList();
     }
 
     /** A launcher whose node cannot announce it keeps the address through the other launcher. */
-    private boolean holds(Pod pod, Set<String> uids) {
+    private boolean holds(@Nullable Pod pod, Set<String> uids) {
+        if (pod == null) {
+            return false;
+        }
         return uids.contains(pod.uid().toString())
                 || (pod.isLauncher()
                         && pods.values().stream()
@@ -372,7 +371,7 @@ final class PolicyObjectCache {
                 return Optional.of(all.get(i));
             }
         }
-        return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1));
+        return all.isEmpty() ? Optional.empty() : Optional.of(all.getLast());
     }
 
     /** A cache of only these pods, with their namespaces. A namespace that was deleted has only the label of its name. */
@@ -443,14 +442,11 @@ final class PolicyObjectCache {
 
     /** Whether policies may isolate a container whose pod the API server has not listed. */
     boolean isUnknown(AttachedContainer attachment) {
-        return podOf(attachment).isEmpty()
-                && attachment
-                        .pod()
-                        .map(NamespacedName::namespace)
-                        .filter(name -> !namespaces.containsKey(name)
-                                || policies.containsKey(name)
-                                || !clusterPolicies.isEmpty())
-                        .isPresent();
+        if (podOf(attachment).isPresent() || attachment.pod().isEmpty()) {
+            return false;
+        }
+        String namespace = attachment.pod().get().namespace();
+        return !namespaces.containsKey(namespace) || policies.containsKey(namespace) || !clusterPolicies.isEmpty();
     }
 
     /** The policies of a namespace, sorted by name. The same list is returned until one changes. */

@@ -45,7 +45,7 @@ public record RejectedPolicySearch(List<List<NamespacedName>> untried, Set<Names
 
     /** The search after that attempt. */
     public RejectedPolicySearch after(boolean accepted) {
-        List<NamespacedName> group = untried.get(0);
+        List<NamespacedName> group = untried.getFirst();
         List<List<NamespacedName>> rest = new ArrayList<>(untried.subList(1, untried.size()));
         if (accepted) {
             return new RejectedPolicySearch(rest, refused);
@@ -56,8 +56,8 @@ public record RejectedPolicySearch(List<List<NamespacedName>> untried, Set<Names
             return new RejectedPolicySearch(rest, more);
         }
         int half = group.size() / 2;
-        rest.add(0, group.subList(half, group.size()));
-        rest.add(0, group.subList(0, half));
+        rest.addFirst(group.subList(half, group.size()));
+        rest.addFirst(group.subList(0, half));
         return new RejectedPolicySearch(rest, refused);
     }
 }

@@ -1,10 +1,8 @@
 package io.fastdp.policy;
 
-import java.util.AbstractMap;
-import java.util.Collection;
+import com.google.common.collect.ForwardingMap;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the changes of some maps. They cannot be changed in a way that is not counted. Confined to one thread. */
@@ -17,35 +15,11 @@ final class Revision {
 
     /** Returns a map that supports {@code put} and {@code remove}. The caller must not keep {@code storage}. */
     <K, V> Map<K, V> track(Map<K, V> storage) {
-        return new AbstractMap<>() {
+        Map<K, V> readOnly = Collections.unmodifiableMap(storage);
+        return new ForwardingMap<>() {
             @Override
-            public Set<Entry<K, V>> entrySet() {
-                return Collections.unmodifiableMap(storage).entrySet();
-            }
-
-            @Override
-            public Set<K> keySet() {
-                return Collections.unmodifiableSet(storage.keySet());
-            }
-
-            @Override
-            public Collection<V> values() {
-                return Collections.unmodifiableCollection(storage.values());
-            }
-
-            @Override
-            public int size() {
-                return storage.size();
-            }
-
-            @Override
-            public boolean containsKey(Object key) {
-                return storage.containsKey(key);
-            }
-
-            @Override
-            public @Nullable V get(Object key) {
-                return storage.get(key);
+            protected Map<K, V> delegate() {
+                return readOnly;
             }
 
             @Override

@@ -1,5 +1,7 @@
 package io.fastdp.policy;
 
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Chars;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -133,8 +135,7 @@ final class RuleCompiler {
             } else if (peer instanceof NodeSelector selector) {
                 cluster.addresses(selector)
                         .filter(address -> IpVersion.of(address) == family)
-                        .map(FieldValue::address)
-                        .forEach(address -> ofNodes.add(new Range(address, address)));
+                        .forEach(address -> ofNodes.add(Range.of(address)));
                 if (cluster.selectsSelf(selector)) {
                     // A service of the host answers on the addresses of all its interfaces.
                     any.add(List.of(Match.is(Field.DESTINATION_TYPE, Field.OWN_ADDRESS)));
@@ -199,17 +200,14 @@ final class RuleCompiler {
         return nodes.stream()
                 .filter(node -> IpVersion.of(node.bridgeAddress()) == family)
                 .filter(which)
-                .map(node -> FieldValue.address(node.bridgeAddress()))
-                .map(address -> new Range(address, address))
+                .map(node -> Range.of(node.bridgeAddress()))
                 .toList();
     }
 
     /** @param label selects the nodes' own traffic, or the traffic that they forward */
     private List<Match> nodes(List<Range> addresses, IpVersion family, Match label) {
-        return List.of(
-                label,
-                Match.in(
-                        ranges("nodes" + family.number(), addresses, FieldType.address(family)), Field.source(family)));
+        String set = ranges("nodes" + family.number(), addresses, FieldType.address(family));
+        return List.of(label, Match.in(set, Field.source(family)));
     }
 
     /** Alternative matches on port numbers, of which one must apply; none if the rule has only named ports. */
@@ -218,11 +216,9 @@ final class RuleCompiler {
             return List.of(List.of());
         }
         Map<Protocol, List<Range>> all = new EnumMap<>(Protocol.class);
-        for (PolicyRule.Ports each : ports) {
-            if (each instanceof PortRange range) {
-                all.computeIfAbsent(range.protocol(), protocol -> new ArrayList<>())
-                        .add(new Range(FieldValue.be16(range.first()), FieldValue.be16(range.last())));
-            }
+        for (PortRange range : Iterables.filter(ports, PortRange.class)) {
+            all.computeIfAbsent(range.protocol(), protocol -> new ArrayList<>())
+                    .add(new Range(FieldValue.be16(range.first()), FieldValue.be16(range.last())));
         }
         List<List<Match>> any = new ArrayList<>();
         all.forEach((protocol, numbers) -> any.add(numbers(protocol, Ranges.union(numbers))));
@@ -242,17 +238,12 @@ final class RuleCompiler {
     }
 
     private static int number(FieldValue port) {
-        byte[] octets = port.octets();
-        return Byte.toUnsignedInt(octets[0]) << Byte.SIZE | Byte.toUnsignedInt(octets[1]);
+        return Chars.fromByteArray(port.octets());
     }
 
     private static SortedSet<PortName> names(List<PolicyRule.Ports> ports) {
         SortedSet<PortName> names = new TreeSet<>();
-        for (PolicyRule.Ports each : ports) {
-            if (each instanceof NamedPort named) {
-                names.add(named.name());
-            }
-        }
+        Iterables.filter(ports, NamedPort.class).forEach(port -> names.add(port.name()));
         return names;
     }
 

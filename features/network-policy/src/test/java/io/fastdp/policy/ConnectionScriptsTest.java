@@ -56,7 +56,10 @@ class ConnectionScriptsTest {
                 case "ops" -> {
                     event.get("ops").forEach(op -> scene.world.apply(VectorCasesTest.map(op)));
                     Set<InetAddress> released = scene.nodes.sync();
-                    tracked.removeAll(scene.nodes.states().get(0).evaluator().ended(tracked, strict, released));
+                    PolicyEvaluator evaluator = scene.nodes.states().get(0).evaluator();
+                    tracked.removeIf(flow -> released.contains(flow.source())
+                            || released.contains(flow.destination())
+                            || (strict && !evaluator.explain(flow).allowed()));
                     continue;
                 }
                 case "open" -> {

@@ -1,5 +1,6 @@
 package io.fastdp.policy.blocked;
 
+import com.google.common.base.Joiner;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.policy.ConnectionVerdict;
@@ -108,12 +109,7 @@ public record BlockReason(
             return "closed, since the kernel rejects the rules of " + closed.get();
         }
         return switch (side.reason()) {
-            case NO_RULE ->
-                "isolated by "
-                        + side.isolating().stream()
-                                .map(NamespacedName::toString)
-                                .collect(Collectors.joining(", "))
-                        + ": no rule matches";
+            case NO_RULE -> "isolated by " + Joiner.on(", ").join(side.isolating()) + ": no rule matches";
             case DENIED -> side.deciding().orElseThrow().outcome();
             case NOT_ANNOTATED, MULTICAST_DENIED, MULTICAST_FORBIDDEN -> side.refusal();
             case UNKNOWN_POD, NO_POD -> "closed until the API server reports the pod";

@@ -3,11 +3,9 @@ package io.fastdp.policy.blocked;
 import com.google.common.net.InetAddresses;
 import io.fastdp.netlink.IpProtocols;
 import io.fastdp.policy.model.PolicyType;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -121,11 +119,7 @@ final class BlockedConnectionLog {
     }
 
     private static String end(InetAddress address, int port) {
-        String text = InetAddresses.toAddrString(address);
-        if (port == 0) {
-            return text;
-        }
-        return (address instanceof Inet6Address ? "[" + text + "]" : text) + ":" + port;
+        return port == 0 ? InetAddresses.toAddrString(address) : InetAddresses.toUriString(address) + ":" + port;
     }
 
     /** Writes summaries when they are due; to be called regularly. */
@@ -134,16 +128,13 @@ final class BlockedConnectionLog {
             return;
         }
         minuteStart = now;
-        for (Iterator<Attempts> all = pairs.values().iterator(); all.hasNext(); ) {
-            Attempts each = all.next();
+        for (Attempts each : pairs.values()) {
             if (each.more > 0) {
                 log.accept(each.line + ", and " + each.more + " more in the last minute");
             }
-            if (!each.isActive) {
-                all.remove();
-            }
-            each.beginMinute();
         }
+        pairs.values().removeIf(each -> !each.isActive);
+        pairs.values().forEach(Attempts::beginMinute);
         if (others > 0) {
             log.accept(others + " connections between other endpoints blocked by Weave NPC in the last minute");
             others = 0;

@@ -10,6 +10,7 @@ import static io.fastdp.netlink.IpVersion.IPV6;
 
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpAddresses;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.log.LoggedPacket;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.AttemptedConnection;
@@ -66,8 +67,8 @@ public record DroppedPacket(
         ByteBuffer octets = packet.octets();
         try {
             return switch (packet.etherType()) {
-                case EtherTypes.IPV4 -> Optional.of(ipv4(by, link, octets));
-                case EtherTypes.IPV6 -> Optional.of(ipv6(by, link, octets));
+                case EtherTypes.IPV4 -> Optional.of(ip(IPV4, by, link, octets));
+                case EtherTypes.IPV6 -> Optional.of(ip(IPV6, by, link, octets));
                 case EtherTypes.ARP ->
                     Optional.of(new DroppedPacket(
                             by,
@@ -85,48 +86,23 @@ public record DroppedPacket(
         }
     }
 
-    private static DroppedPacket ipv4(Optional<PolicyType> by, LinkIndex link, ByteBuffer octets) {
-        boolean isFirst = (octets.getShort(IPV4_FRAGMENT) & IPV4_FRAGMENT_OFFSET) == 0;
-        int header = (octets.get(0) & 0xf) * Integer.BYTES;
-        return of(
-                by,
-                link,
-                address(octets, IPV4.sourceOffset(), IPV4.addressLength()),
-                address(octets, IPV4.destinationOffset(), IPV4.addressLength()),
-                Byte.toUnsignedInt(octets.get(IPV4.protocolOffset())),
-                isFirst ? octets.slice(header, octets.limit() - header) : ByteBuffer.allocate(0),
-                (octets.get(IPV4_SERVICE) & RuleAction.LABEL) != 0);
-    }
-
-    private static DroppedPacket ipv6(Optional<PolicyType> by, LinkIndex link, ByteBuffer octets) {
-        return of(
-                by,
-                link,
-                address(octets, IPV6.sourceOffset(), IPV6.addressLength()),
-                address(octets, IPV6.destinationOffset(), IPV6.addressLength()),
-                Byte.toUnsignedInt(octets.get(IPV6.protocolOffset())),
-                octets.slice(IPV6.headerLength(), octets.limit() - IPV6.headerLength()),
-                (octets.getShort(0) & RuleAction.Label.bit(Field.IPV6_SERVICE)) != 0);
-    }
-
-    private static DroppedPacket of(
-            Optional<PolicyType> by,
-            LinkIndex link,
-            InetAddress source,
-            InetAddress destination,
-            int protocol,
-            ByteBuffer payload,
-            boolean ofNode) {
+    private static DroppedPacket ip(IpVersion version, Optional<PolicyType> by, LinkIndex link, ByteBuffer octets) {
+        boolean isIpv6 = version == IPV6;
+        boolean isFirst = isIpv6 || (octets.getShort(IPV4_FRAGMENT) & IPV4_FRAGMENT_OFFSET) == 0;
+        int header = isIpv6 ? IPV6.headerLength() : (octets.get(0) & 0xf) * Integer.BYTES;
+        ByteBuffer payload = isFirst ? octets.slice(header, octets.limit() - header) : ByteBuffer.allocate(0);
+        int service = isIpv6 ? octets.getShort(0) : octets.get(IPV4_SERVICE);
+        int protocol = Byte.toUnsignedInt(octets.get(version.protocolOffset()));
         boolean hasPorts = (protocol == TCP || protocol == UDP || protocol == SCTP) && payload.limit() >= Integer.BYTES;
         return new DroppedPacket(
                 by,
                 link,
-                source,
-                destination,
+                address(octets, version.sourceOffset(), version.addressLength()),
+                address(octets, version.destinationOffset(), version.addressLength()),
                 protocol,
                 hasPorts ? Short.toUnsignedInt(payload.getShort(0)) : 0,
                 hasPorts ? Short.toUnsignedInt(payload.getShort(Short.BYTES)) : 0,
-                ofNode);
+                (service & RuleAction.Label.bit(Field.service(version))) != 0);
     }
 
     private static InetAddress address(ByteBuffer octets, int at, int length) {

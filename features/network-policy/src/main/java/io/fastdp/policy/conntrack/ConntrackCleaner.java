@@ -3,6 +3,7 @@ package io.fastdp.policy.conntrack;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.conntrack.ConnectionFilter;
+import io.fastdp.netlink.conntrack.ConnectionTuple;
 import io.fastdp.netlink.conntrack.ConntrackNetlink;
 import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.netlink.conntrack.TuplePattern;
@@ -89,11 +90,8 @@ public interface ConntrackCleaner {
      * The connection as policies see it: its destination is the pod behind a service, which is the source of the reply.
      */
     private static AttemptedConnection flow(TrackedConnection connection) {
-        InetAddress answering = connection.reply().source();
-        return new AttemptedConnection(
-                connection.original().source(),
-                answering,
-                connection.original().protocol(),
-                connection.reply().sourcePort());
+        ConnectionTuple original = connection.original();
+        ConnectionTuple reply = connection.reply();
+        return new AttemptedConnection(original.source(), reply.source(), original.protocol(), reply.sourcePort());
     }
 }

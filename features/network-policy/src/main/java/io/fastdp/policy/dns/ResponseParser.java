@@ -67,7 +67,7 @@ final class ResponseParser {
             }
         }
         List<String> names = chain(question, aliases);
-        records.removeIf(each -> !each.name().equals(names.get(names.size() - 1)));
+        records.removeIf(each -> !each.name().equals(names.getLast()));
         return records.stream()
                 .map(AddressRecord::ttl)
                 .max(Integer::compare)

@@ -1,7 +1,7 @@
 package io.fastdp.policy.dns;
 
 import com.google.common.primitives.Bytes;
-import com.google.common.primitives.Shorts;
+import com.google.common.primitives.Chars;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -88,9 +88,7 @@ final class ResponseStream {
         List<byte[]> messages = new ArrayList<>();
         int start = 0;
         while (incomplete.length - start >= Short.BYTES) {
-            int end = start
-                    + Short.BYTES
-                    + Short.toUnsignedInt(Shorts.fromBytes(incomplete[start], incomplete[start + 1]));
+            int end = start + Short.BYTES + Chars.fromBytes(incomplete[start], incomplete[start + 1]);
             if (end > incomplete.length) {
                 break;
             }

@@ -61,7 +61,7 @@ final class StreamTerminator {
             Set<Connection> connections = new HashSet<>(Set.of(requested.take()));
             requested.drainTo(connections);
             terminate(connections);
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(PAUSE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -53,7 +53,7 @@ final class EnforcementPreconditions {
      * @param uids of all policies
      */
     void report(Set<NamespacedName> used, Map<NamespacedName, String> uids) {
-        Optional<String> now = first().filter(why -> !used.isEmpty());
+        Optional<String> now = used.isEmpty() ? Optional.empty() : first();
         errors.notInForce(now, used, uids);
         if (!now.equals(reported)) {
             reported = now;

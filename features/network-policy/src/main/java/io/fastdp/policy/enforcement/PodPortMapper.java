@@ -1,5 +1,6 @@
 package io.fastdp.policy.enforcement;
 
+import com.google.common.collect.Sets;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.policy.AttachedContainer;
 import io.fastdp.policy.PolicyState;
@@ -11,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -63,9 +63,8 @@ final class PodPortMapper {
 
     /** The addresses of a container; empty if none is attached to the port. */
     List<InetAddress> addresses(int port) {
-        return Optional.ofNullable(attached.get(port))
-                .map(PodPortMapper::addresses)
-                .orElse(List.of());
+        ContainerBridgePort container = attached.get(port);
+        return container == null ? List.of() : addresses(container);
     }
 
     /** The pod behind a port, if that is known. */
@@ -79,11 +78,7 @@ final class PodPortMapper {
     }
 
     private void updateState() {
-        for (int port : Set.copyOf(reported.keySet())) {
-            if (!attached.containsKey(port)) {
-                detach(port);
-            }
-        }
+        Sets.difference(reported.keySet(), attached.keySet()).immutableCopy().forEach(this::detach);
         attached.forEach((port, container) -> {
             Optional<AttachedContainer> now = attachment(port, container);
             if (now.isEmpty()) {

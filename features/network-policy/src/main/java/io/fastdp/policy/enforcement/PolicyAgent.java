@@ -12,7 +12,6 @@ import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.PolicyState;
-import io.fastdp.policy.blocked.BlockedPacketReader;
 import io.fastdp.policy.conntrack.ConntrackCleaner;
 import io.fastdp.policy.conntrack.ConntrackReader;
 import io.fastdp.policy.conntrack.ForbiddenConnectionTerminator;
@@ -61,15 +60,7 @@ public final class PolicyAgent implements PolicyControl {
         this.inbox = inbox;
         this.enforcer = enforcer;
         this.connections = new ConntrackReader(host.kernel());
-        this.loop = new PolicyLoop(
-                inbox,
-                enforcer,
-                admissions,
-                new DropCounters(tables),
-                new BlockedPacketReader(host.kernel()),
-                new NpcMetricsPort(host.metrics(), MonotonicTime::now),
-                watches,
-                file);
+        this.loop = new PolicyLoop(inbox, enforcer, admissions, host, tables, watches, file);
     }
 
     /**

@@ -9,7 +9,6 @@ import java.io.Closeable;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -50,15 +49,13 @@ public interface PolicyControl extends Closeable {
     CompletionStage<Map<TrackedFlow, Integer>> tracked(Set<InetAddress> ends);
 
     /** Replaces the uids of the pods that have each fixed address. The nodes announce a move sooner than the API server does. */
-    default void setFixedAddresses(Map<InetAddress, Set<String>> uids) {}
+    void setFixedAddresses(Map<InetAddress, Set<String>> uids);
 
     /** Treats a pod as deleted, even if the watch has not reported that yet. */
-    default void forgetPod(NamespacedName name, String uid) {}
+    void forgetPod(NamespacedName name, String uid);
 
     /** Completes when the kernel enforces the effects of all earlier calls, or fails within 5 s. */
-    default CompletionStage<Void> sync() {
-        return CompletableFuture.completedFuture(null);
-    }
+    CompletionStage<Void> sync();
 
     /** Stops the enforcement thread. The nftables rules stay in force. */
     @Override

@@ -365,7 +365,6 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     /** An evaluator with the present knowledge, including all addresses of this host. */
     PolicyEvaluator evaluator() throws SocketException {
-
         wasQueried = true;
         if (!isEnforcing()) {
             // A check of the cluster's first policy needs these too.

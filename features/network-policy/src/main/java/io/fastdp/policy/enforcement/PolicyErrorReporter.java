@@ -1,5 +1,6 @@
 package io.fastdp.policy.enforcement;
 
+import com.google.common.base.Ascii;
 import io.fastdp.kubernetes.api.ApiBackoff;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.WarningEvent;
@@ -156,7 +157,7 @@ final class PolicyErrorReporter {
     private void queue(PolicyError problem, String prefix, Map<NamespacedName, String> uids) {
         NamespacedName policy = problem.policy();
         String uid = uids.getOrDefault(policy, "");
-        String name = policy.name().substring(0, Math.min(policy.name().length(), MAX_NAME_LENGTH));
+        String name = Ascii.truncate(policy.name(), MAX_NAME_LENGTH, "");
         if (waiting.size() < MAX_QUEUED) {
             waiting.add(new WarningEvent(
                     name + "." + ContentHash.of(List.of(uid, problem.field(), problem.text())),

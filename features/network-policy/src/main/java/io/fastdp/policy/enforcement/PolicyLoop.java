@@ -7,9 +7,7 @@ import io.fastdp.policy.blocked.BlockedPacketReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,14 +28,13 @@ final class PolicyLoop implements Runnable {
     private final TaskQueue inbox;
     private final PolicyEnforcer enforcer;
     private final PodAdmissionQueue admissions;
-    private final AtomicReference<PolicyStatus> status =
-            new AtomicReference<>(PolicyStatus.starting("waiting for the API server"));
     private final DropCounters drops;
     private final BlockedPacketReader blocked;
     private final NpcMetricsPort port;
     private final PolicyWatches watches;
     private final ClusterPolicyFile file;
 
+    private volatile PolicyStatus status = PolicyStatus.starting("waiting for the API server");
     private Duration checkDue = MonotonicTime.now();
     private Duration countDue = checkDue;
     private final SyncSchedule schedule = new SyncSchedule();
@@ -48,24 +45,23 @@ final class PolicyLoop implements Runnable {
             TaskQueue inbox,
             PolicyEnforcer enforcer,
             PodAdmissionQueue admissions,
-            DropCounters drops,
-            BlockedPacketReader blocked,
-            NpcMetricsPort port,
+            PolicyHost host,
+            PolicyTables tables,
             PolicyWatches watches,
             ClusterPolicyFile file) {
         this.inbox = inbox;
         this.enforcer = enforcer;
         this.admissions = admissions;
-        this.drops = drops;
-        this.blocked = blocked;
-        this.port = port;
+        this.drops = new DropCounters(tables);
+        this.blocked = new BlockedPacketReader(host.kernel());
+        this.port = new NpcMetricsPort(host.metrics(), MonotonicTime::now);
         this.watches = watches;
         this.file = file;
     }
 
     /** The state after the last turn. Thread-safe. */
     PolicyStatus status() {
-        return Objects.requireNonNull(status.get());
+        return status;
     }
 
     /** A step that may fail. */
@@ -87,8 +83,8 @@ final class PolicyLoop implements Runnable {
             attempt(this::sync);
             attempt(() -> enforcer.clusterPolicies().ifPresent(file::save));
             attempt(() -> admissions.process(enforcer));
-            attempt(() -> status.set(enforcer.status()
-                    .build(fault, faults, admissions.count(), drops.total(), blocked.total(), blocked.denied())));
+            attempt(() -> status = enforcer.status()
+                    .build(fault, faults, admissions.count(), drops.total(), blocked.total(), blocked.denied()));
         }
         blocked.close();
         port.close();

@@ -14,9 +14,4 @@ import java.util.Set;
  */
 public record PolicyOptions(MulticastMode multicast, boolean strict, Set<InetAddress> dnsServers) {
     public static final PolicyOptions DEFAULTS = new PolicyOptions(MulticastMode.BY_POLICY, false, Set.of());
-
-    /** Whether any pod may send multicast and broadcast. */
-    public boolean allowMulticast() {
-        return multicast != MulticastMode.FORBIDDEN;
-    }
 }

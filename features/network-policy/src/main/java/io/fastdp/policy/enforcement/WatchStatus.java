@@ -1,6 +1,7 @@
 package io.fastdp.policy.enforcement;
 
 import com.google.common.collect.ImmutableList;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Policy;
@@ -104,8 +105,7 @@ final class WatchStatus {
                     .toList();
             if (!kept.isEmpty()) {
                 doubts.add("the rules of these policies stay in force, but cannot be refreshed: "
-                        + String.join(", ", kept.subList(0, Math.min(kept.size(), MAX_NAMED)))
-                        + (kept.size() > MAX_NAMED ? " and " + (kept.size() - MAX_NAMED) + " more" : ""));
+                        + Abridged.join(kept, MAX_NAMED));
             }
         }
         return doubts;

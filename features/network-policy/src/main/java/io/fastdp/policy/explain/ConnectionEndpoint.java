@@ -85,10 +85,10 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
 
     /** As {@link #find}. For a source with rules by name, the text may also be a domain name that it has looked up. */
     static ConnectionEndpoint findDestination(String text, ConnectionEndpoint source, PolicyEvaluator evaluator) {
-        Optional<DomainName> domain = DomainName.parse(text)
-                .filter(name -> AddressParser.address(text).isEmpty());
+        Optional<DomainName> domain = DomainName.parse(text);
         Optional<NamespacedName> client = source.pod().map(Pod::name).filter(evaluator::hasNameRules);
         if (domain.isEmpty()
+                || AddressParser.address(text).isPresent()
                 || client.isEmpty()
                 || !evaluator.pods(pod -> isNamed(pod.name(), text)).isEmpty()) {
             return find(text, evaluator);
@@ -129,8 +129,12 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
     }
 
     /** The name with the address. */
-    static String shown(Optional<String> name, InetAddress address) {
-        return name.map(each -> each + " (" + InetAddresses.toAddrString(address) + ")")
-                .orElseGet(() -> InetAddresses.toAddrString(address));
+    String shown(InetAddress address) {
+        return shown(pod.map(Pod::name), address);
+    }
+
+    static String shown(Optional<NamespacedName> name, InetAddress address) {
+        String text = InetAddresses.toAddrString(address);
+        return name.map(each -> each + " (" + text + ")").orElse(text);
     }
 }

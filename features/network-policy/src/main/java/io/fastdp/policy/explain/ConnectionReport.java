@@ -90,7 +90,7 @@ final class ConnectionReport {
             Predicate<InetAddress> isServiceAddress) {
         ConnectionEndpoint from = ConnectionEndpoint.find(source, evaluator);
         ConnectionReport report = new ConnectionReport(
-                nat == DestinationNat.FORWARDED && !from.addresses().isEmpty()
+                nat == DestinationNat.FORWARDED
                         ? evaluator.ofForwardedHere(from.addresses().get(0))
                         : evaluator,
                 status,
@@ -121,11 +121,8 @@ final class ConnectionReport {
     private PolicyReport answer(boolean throughService) {
         ConnectionVerdict found = throughService ? evaluator.explain(flow) : exemptSamePod(evaluator.explain(flow));
         Verdict verdict = verdict(found);
-        String connection = ConnectionEndpoint.shown(
-                        source.pod().map(pod -> pod.name().toString()), flow.source()) + " to "
-                + ConnectionEndpoint.shown(
-                        destination.pod().map(pod -> pod.name().toString()), flow.destination()) + ", "
-                + port.shown();
+        String connection =
+                source.shown(flow.source()) + " to " + destination.shown(flow.destination()) + ", " + port.shown();
         TextPage page = new TextPage()
                 .line(
                         verdict == Verdict.UNKNOWN

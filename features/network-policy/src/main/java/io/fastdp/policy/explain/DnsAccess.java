@@ -1,13 +1,11 @@
 package io.fastdp.policy.explain;
 
-import com.google.common.math.IntMath;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ClusterMatch;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.Protocol;
-import java.math.RoundingMode;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -40,9 +38,7 @@ final class DnsAccess {
         if (verdicts.isEmpty() || verdicts.stream().anyMatch(ConnectionVerdict::allowed)) {
             return Optional.empty();
         }
-        ConnectionVerdict.Side side = verdicts.get(0).egress().reason().allowed()
-                ? verdicts.get(0).ingress()
-                : verdicts.get(0).egress();
+        ConnectionVerdict.Side side = verdicts.getFirst().blocking().orElseThrow();
         return side.deciding()
                 .map(ClusterMatch::outcome)
                 .or(() -> side.isolating().stream()
@@ -58,7 +54,7 @@ final class DnsAccess {
                 && !pod.addresses().isEmpty()
                 && !pod.name().namespace().equals("kube-system"));
         Optional<String> example = Optional.empty();
-        for (int i = 0; i < clients.size(); i += IntMath.divide(clients.size(), MAX_SAMPLES, RoundingMode.CEILING)) {
+        for (int i = 0; i < clients.size(); i += Math.ceilDiv(clients.size(), MAX_SAMPLES)) {
             example = blocked(clients.get(i), clients.get(i).addresses().get(0), evaluator);
             if (example.isEmpty()) {
                 break;

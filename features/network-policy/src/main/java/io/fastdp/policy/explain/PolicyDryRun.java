@@ -125,7 +125,7 @@ record PolicyDryRun(List<Policy> policies, boolean skipsEnded) {
     }
 
     private static String shown(InetAddress address, Map<InetAddress, NamespacedName> names) {
-        return ConnectionEndpoint.shown(Optional.ofNullable(names.get(address)).map(NamespacedName::toString), address);
+        return ConnectionEndpoint.shown(Optional.ofNullable(names.get(address)), address);
     }
 
     private Optional<Side> blocked(TrackedFlow tracked, PolicyEvaluator now, PolicyEvaluator then) {
@@ -134,26 +134,20 @@ record PolicyDryRun(List<Policy> policies, boolean skipsEnded) {
                         || now.isUnknownPeer(tracked.flow().destination()))) {
             return Optional.empty();
         }
-        return explain(tracked, now).allowed()
-                ? Optional.of(explain(tracked, then))
-                        .filter(after -> !after.allowed())
-                        .map(after -> after.egress().reason().allowed() ? after.ingress() : after.egress())
-                : Optional.empty();
+        return explain(tracked, now).allowed() ? explain(tracked, then).blocking() : Optional.empty();
     }
 
     /** If the destination is on another node, that node sees the source address after this node's SNAT. */
     private static ConnectionVerdict explain(TrackedFlow tracked, PolicyEvaluator by) {
         AttemptedConnection flow = tracked.flow();
         ConnectionVerdict here = by.explain(flow);
-        Optional<InetAddress> translated = tracked.translated()
-                .filter(source -> by.nodeOf(flow.destination())
-                        .filter(node -> !node.equals(by.node()))
-                        .isPresent());
-        return translated
-                .map(source ->
-                        by.explain(new AttemptedConnection(source, flow.destination(), flow.protocol(), flow.port())))
-                .map(there -> new ConnectionVerdict(here.egress(), there.ingress()))
-                .orElse(here);
+        if (tracked.translated().isEmpty()
+                || by.nodeOf(flow.destination()).orElse(by.node()).equals(by.node())) {
+            return here;
+        }
+        var there =
+                new AttemptedConnection(tracked.translated().get(), flow.destination(), flow.protocol(), flow.port());
+        return new ConnectionVerdict(here.egress(), by.explain(there).ingress());
     }
 
     /**

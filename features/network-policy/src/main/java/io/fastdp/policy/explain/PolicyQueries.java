@@ -79,12 +79,8 @@ public final class PolicyQueries {
      * Lists existing connections of this node that these policies would block.
      *
      * @param changed each policy replaces an existing one with its name
+     * @param skipsEnded whether to leave out the entries that ended pods have left. Only the flow history knows those pods' labels
      */
-    public CompletionStage<PolicyReport> change(List<? extends Policy> changed) {
-        return change(changed, /* skipsEnded= */ false);
-    }
-
-    /** The same, optionally without the entries that ended pods have left. Only the flow history knows those pods' labels. */
     public CompletionStage<PolicyReport> change(List<? extends Policy> changed, boolean skipsEnded) {
         PolicyDryRun change = new PolicyDryRun(List.copyOf(changed), skipsEnded);
         return ask(change::affectedAddresses)

@@ -7,6 +7,7 @@ import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PolicyRule.PortRange;
 import io.fastdp.policy.model.Protocol;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -68,7 +69,7 @@ record PortArgument(Optional<Protocol> protocol, String port) {
         return all.stream()
                 .filter(each -> each.name().name().equals(port)
                         && (protocol.isEmpty() || protocol.get() == each.name().protocol()))
-                .min((one, other) -> one.name().compareTo(other.name()))
+                .min(Comparator.comparing(Pod.Port::name))
                 .map(PortArgument::port)
                 .orElseThrow(() -> new InvalidQueryException(destination.name() + " has no port named \"" + port
                         + "\""

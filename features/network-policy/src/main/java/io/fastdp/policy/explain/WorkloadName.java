@@ -43,14 +43,13 @@ record WorkloadName(String namespace, String name, String suffix) {
                 all.add(new WorkloadName(labels.size() == 3 ? labels.get(2) : "", labels.get(0), ""));
             }
         } else if (parts.size() <= 2) {
-            all.add(new WorkloadName(parts.size() == 2 ? parts.get(0) : "", parts.get(parts.size() - 1), ANY));
+            all.add(new WorkloadName(parts.size() == 2 ? parts.get(0) : "", parts.getLast(), ANY));
         }
         if (parts.size() == 2 || parts.size() == 3) {
             String kind = parts.get(parts.size() - 2).replaceFirst("\\.(apps|batch)$", "");
             SUFFIXES.forEach((kinds, suffix) -> {
                 if (kind.matches(kinds)) {
-                    all.add(new WorkloadName(
-                            parts.size() == 3 ? parts.get(0) : "", parts.get(parts.size() - 1), suffix));
+                    all.add(new WorkloadName(parts.size() == 3 ? parts.get(0) : "", parts.getLast(), suffix));
                 }
             });
         }

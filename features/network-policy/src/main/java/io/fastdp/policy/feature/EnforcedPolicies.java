@@ -12,6 +12,7 @@ import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.kubernetes.watch.ClusterWatch;
+import io.fastdp.policy.MulticastMode;
 import io.fastdp.policy.enforcement.PolicyAgent;
 import io.fastdp.policy.enforcement.PolicyHost;
 import io.fastdp.policy.enforcement.PolicyOptions;
@@ -67,7 +68,7 @@ record EnforcedPolicies(PolicyAgent agent, PolicyOptions options, PolicyHandler 
 
     @Override
     public boolean allowsMulticast() {
-        return options.allowMulticast();
+        return options.multicast() != MulticastMode.FORBIDDEN;
     }
 
     @Override

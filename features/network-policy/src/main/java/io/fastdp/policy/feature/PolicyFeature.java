@@ -20,9 +20,12 @@ import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.feature.http.HttpPath;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.MulticastMode;
 import io.fastdp.policy.enforcement.PolicyOptions;
 import io.fastdp.policy.enforcement.PolicyStatus;
+import io.fastdp.policy.kernel.KernelTables;
 import io.fastdp.policy.model.AddressParser;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
@@ -132,7 +135,11 @@ public final class PolicyFeature implements Feature<PolicyOptions, PolicyStatus>
         return new FeatureDiagnostics<>() {
             @Override
             public Optional<Long> policyDrops() {
-                return PolicyCounters.drops();
+                try (KernelTables tables = KernelTables.open(NetlinkKernel.host())) {
+                    return tables.refusals().values().stream().reduce(Long::sum);
+                } catch (NetlinkException e) {
+                    return Optional.empty(); // this kernel has no nftables
+                }
             }
 
             @Override

@@ -73,10 +73,12 @@ record PolicyNetwork(
         for (PeerName peer : endpoints.announcing()) {
             Endpoint other = endpoints.remote().get(MacAddress.of(peer.value()));
             if (other != null && other.peer().equals(peer)) {
-                String node = Optional.of(known.nickName(peer))
-                        .filter(name -> !name.isEmpty())
-                        .or(() -> Optional.ofNullable(hosts.get().get(peer)).flatMap(nodeAt))
-                        .orElse("");
+                String nickName = known.nickName(peer);
+                String node = nickName.isEmpty()
+                        ? Optional.ofNullable(hosts.get().get(peer))
+                                .flatMap(nodeAt)
+                                .orElse("")
+                        : nickName;
                 other.addresses().forEach(address -> bridges.put(address, node));
             }
         }

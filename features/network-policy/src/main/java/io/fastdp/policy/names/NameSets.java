@@ -80,7 +80,7 @@ public final class NameSets {
                 return spec;
             }
             changed.add(spec.with(keys));
-            return changed.get(changed.size() - 1);
+            return changed.getLast();
         });
         changes.clear();
         return changed;

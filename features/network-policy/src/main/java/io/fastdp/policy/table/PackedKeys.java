@@ -4,10 +4,8 @@ import io.fastdp.netlink.nft.FieldValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -87,14 +85,10 @@ public final class PackedKeys {
      */
     public PackedKeys with(Map<FieldValue, Boolean> changes) {
         List<FieldValue> added = new ArrayList<>();
-        Set<FieldValue> removed = new HashSet<>();
+        List<FieldValue> removed = new ArrayList<>();
         changes.forEach((key, add) -> {
             if (contains(key) != add) {
-                if (add) {
-                    added.add(key);
-                } else {
-                    removed.add(key);
-                }
+                (add ? added : removed).add(key);
             }
         });
         if (added.isEmpty() && removed.isEmpty()) {

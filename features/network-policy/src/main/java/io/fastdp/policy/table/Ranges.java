@@ -1,9 +1,12 @@
 package io.fastdp.policy.table;
 
+import com.google.common.collect.Comparators;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Ints;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.route.IpPrefix;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -22,6 +25,16 @@ public final class Ranges {
             return new Range(FieldValue.address(network.network()), FieldValue.address(network.last()));
         }
 
+        public static Range of(InetAddress address) {
+            FieldValue key = FieldValue.address(address);
+            return new Range(key, key);
+        }
+
+        /** The IP version of this range of addresses. */
+        public IpVersion family() {
+            return first.ipVersion();
+        }
+
         /** Whether this range of addresses contains an address, which may be of either IP version. */
         public boolean contains(FieldValue address) {
             return first.ipVersion() == address.ipVersion()
@@ -38,13 +51,11 @@ public final class Ranges {
         sorted.sort(Comparator.comparing(Range::first));
         List<Range> union = new ArrayList<>();
         for (Range each : sorted) {
-            Range before = union.isEmpty() ? each : union.get(union.size() - 1);
-            if (union.isEmpty() || hasGap(each.first(), before.last())) {
+            if (union.isEmpty() || hasGap(each.first(), union.getLast().last())) {
                 union.add(each);
             } else {
-                union.set(
-                        union.size() - 1,
-                        new Range(before.first(), Collections.max(List.of(before.last(), each.last()))));
+                Range before = union.removeLast();
+                union.add(new Range(before.first(), Comparators.max(before.last(), each.last())));
             }
         }
         return union;

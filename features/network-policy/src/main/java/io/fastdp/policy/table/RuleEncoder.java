@@ -11,8 +11,13 @@ import io.fastdp.netlink.nft.PacketField;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes a {@link Rule} as nftables expressions for netlink. Immutable. */
-public final class RuleEncoder {
+/**
+ * Encodes a {@link Rule} as nftables expressions for netlink. Immutable.
+ *
+ * @param canReset whether the kernel can send TCP resets
+ * @param queuesByTarget whether the kernel has only the NFQUEUE target of iptables
+ */
+public record RuleEncoder(boolean canReset, boolean queuesByTarget) {
 
     /** How many octets of a packet are logged: enough for IPv6 and TCP headers with options. */
     private static final int SNAP_LENGTH = 128;
@@ -27,18 +32,8 @@ public final class RuleEncoder {
     private static final int PACKET_BURST = 1000;
     private static final int COPIED_OCTETS_PER_SECOND = 1 << 18;
 
-    private final boolean canReset;
-    private final boolean queuesByTarget;
-
-    /** @param canReset whether the kernel can send TCP resets */
     public RuleEncoder(boolean canReset) {
         this(canReset, false);
-    }
-
-    /** @param queuesByTarget whether the kernel has only the NFQUEUE target of iptables */
-    public RuleEncoder(boolean canReset, boolean queuesByTarget) {
-        this.canReset = canReset;
-        this.queuesByTarget = queuesByTarget;
     }
 
     /** A comment that identifies the rule when it is read back. */
@@ -52,63 +47,50 @@ public final class RuleEncoder {
         for (Match match : rule.matches()) {
             add(match, builder);
         }
-        RuleAction action = rule.action();
-        if (action instanceof RuleAction.Decide decide) {
-            return builder.verdict(decide.verdict());
-        }
-        if (action instanceof RuleAction.Mark mark) {
-            builder.markBits(mark.mask(), mark.value());
-            return mark.verdict().equals(NftVerdict.CONTINUE) ? builder.goOn() : builder.verdict(mark.verdict());
-        }
-        if (action instanceof RuleAction.Copy) {
-            return builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
-                    .limitOctets(COPIED_OCTETS_PER_SECOND)
-                    .log(PacketChannel.DNS_ANSWERS.number())
-                    .goOn();
-        }
-        if (action instanceof RuleAction.Hold) {
-            return builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
-                    .setMark(AgentMark.HELD.bits())
-                    .queue(PacketChannel.HELD_PACKETS.number(), queuesByTarget);
-        }
-        if (action instanceof RuleAction.Dispatch dispatch) {
-            return builder.verdictFrom(dispatch.map(), fields(dispatch.key()));
-        }
-        if (action instanceof RuleAction.Log log) {
-            return builder.limit(LOGS_PER_SECOND, LOG_BURST)
-                    .log(log.group(), SNAP_LENGTH, log.reason())
-                    .goOn();
-        }
-        if (action instanceof RuleAction.Reset reset) {
-            return canReset ? builder.resetTcp(reset.destination() == Field.IPV4_DESTINATION) : builder.drop();
-        }
-        if (action instanceof RuleAction.Label label) {
-            return (label.service() == Field.IPV6_SERVICE
-                            ? builder.trafficClassBits(RuleAction.LABEL, label.set())
-                            : builder.serviceBits(RuleAction.LABEL, label.set()))
-                    .goOn();
-        }
-        return builder.count(((RuleAction.Count) action).counter()).goOn();
+        return switch (rule.action()) {
+            case RuleAction.Decide decide -> builder.verdict(decide.verdict());
+            case RuleAction.Mark mark -> {
+                builder.markBits(mark.mask(), mark.value());
+                yield mark.verdict().equals(NftVerdict.CONTINUE) ? builder.goOn() : builder.verdict(mark.verdict());
+            }
+            case RuleAction.Copy _ ->
+                builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
+                        .limitOctets(COPIED_OCTETS_PER_SECOND)
+                        .log(PacketChannel.DNS_ANSWERS.number())
+                        .goOn();
+            case RuleAction.Hold _ ->
+                builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
+                        .setMark(AgentMark.HELD.bits())
+                        .queue(PacketChannel.HELD_PACKETS.number(), queuesByTarget);
+            case RuleAction.Dispatch dispatch -> builder.verdictFrom(dispatch.map(), fields(dispatch.key()));
+            case RuleAction.Log log ->
+                builder.limit(LOGS_PER_SECOND, LOG_BURST)
+                        .log(log.group(), SNAP_LENGTH, log.reason())
+                        .goOn();
+            case RuleAction.Reset reset ->
+                canReset ? builder.resetTcp(reset.destination() == Field.IPV4_DESTINATION) : builder.drop();
+            case RuleAction.Label label
+            when label.service() == Field.IPV6_SERVICE ->
+                builder.trafficClassBits(RuleAction.LABEL, label.set()).goOn();
+            case RuleAction.Label label ->
+                builder.serviceBits(RuleAction.LABEL, label.set()).goOn();
+            case RuleAction.Count count -> builder.count(count.counter()).goOn();
+        };
     }
 
     /** Adds a match on the IP version if the rule reads addresses, whose offsets depend on it. */
     private static void requireVersion(NftFamily family, Rule rule, NftRule.Builder builder) {
         List<Field> all = new ArrayList<>();
         for (Match match : rule.matches()) {
-            if (match instanceof Match.In in) {
-                all.addAll(in.key());
-            } else if (match instanceof Match.Bits bits) {
-                all.add(bits.field());
-            } else if (match instanceof Match.Outside outside) {
-                all.add(outside.field());
-            } else if (match instanceof Match.NotIn notIn) {
-                all.add(notIn.field());
-            } else if (match instanceof Match.Address address) {
-                all.add(address.field());
-            } else if (match instanceof Match.Between between) {
-                all.add(between.field());
-            } else if (match instanceof Match.IsNot other) {
-                all.add(other.field());
+            switch (match) {
+                case Match.In in -> all.addAll(in.key());
+                case Match.Bits bits -> all.add(bits.field());
+                case Match.Outside outside -> all.add(outside.field());
+                case Match.NotIn notIn -> all.add(notIn.field());
+                case Match.Address address -> all.add(address.field());
+                case Match.Between between -> all.add(between.field());
+                case Match.IsNot other -> all.add(other.field());
+                default -> {}
             }
         }
         if (rule.action() instanceof RuleAction.Dispatch dispatch) {

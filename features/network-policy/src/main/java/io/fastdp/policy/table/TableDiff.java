@@ -1,5 +1,6 @@
 package io.fastdp.policy.table;
 
+import com.google.common.collect.Sets;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftRule;
@@ -149,10 +150,8 @@ public final class TableDiff {
     }
 
     private void counters(Set<String> have, Set<String> want) {
-        want.stream().filter(name -> !have.contains(name)).forEach(name -> first.add(make.addCounter(name)));
-        have.stream()
-                .filter(name -> !want.contains(name))
-                .forEach(name -> unusedCounters.add(make.deleteCounter(name)));
+        Sets.difference(want, have).forEach(name -> first.add(make.addCounter(name)));
+        Sets.difference(have, want).forEach(name -> unusedCounters.add(make.deleteCounter(name)));
     }
 
     private void sets(Map<String, SetSpec> have, Map<String, SetSpec> want) {
@@ -165,11 +164,7 @@ public final class TableDiff {
                 elements(before, set);
             }
         }
-        for (String name : have.keySet()) {
-            if (!want.containsKey(name)) {
-                unusedSets.add(make.deleteSet(name));
-            }
-        }
+        Sets.difference(have.keySet(), want.keySet()).forEach(name -> unusedSets.add(make.deleteSet(name)));
     }
 
     private void elements(SetSpec before, SetSpec after) {
@@ -221,11 +216,9 @@ public final class TableDiff {
             chain.rules()
                     .forEach(rule -> rules.add(make.appendRule(chain.name(), encoded.computeIfAbsent(rule, encoder))));
         }
-        for (String name : have.keySet()) {
-            if (!want.containsKey(name)) {
-                unusedRules.add(make.flushChain(name));
-                unusedChains.add(make.deleteChain(name));
-            }
+        for (String name : Sets.difference(have.keySet(), want.keySet())) {
+            unusedRules.add(make.flushChain(name));
+            unusedChains.add(make.deleteChain(name));
         }
     }
 }

@@ -91,7 +91,7 @@ class ClusterPolicyQueriesTest {
     void checkListsTheConnectionsThatADenyWouldBlock() {
         cluster.connected("10.32.0.2", "10.32.0.3", 5432, 2).connected("10.0.0.1", "10.32.0.3", 8080, 1);
 
-        assertThat(queries.change(List.of(ClusterPolicyReader.read(policy("closed", "Admin", DENY_PODS))))
+        assertThat(queries.change(List.of(ClusterPolicyReader.read(policy("closed", "Admin", DENY_PODS))), false)
                         .toCompletableFuture()
                         .join()
                         .text())

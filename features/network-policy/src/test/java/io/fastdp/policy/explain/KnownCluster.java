@@ -14,6 +14,7 @@ import io.fastdp.policy.conntrack.TrackedFlow;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.policy.model.AddressParser;
+import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.names.DnsAnswer;
 import io.fastdp.policy.table.Ranges.Range;
 import java.io.IOException;
@@ -173,6 +174,17 @@ public final class KnownCluster implements PolicyControl {
                 .removeIf(each -> !ends.contains(each.flow().source())
                         && !ends.contains(each.flow().destination()));
         return CompletableFuture.completedFuture(found);
+    }
+
+    @Override
+    public void setFixedAddresses(Map<InetAddress, Set<String>> uids) {}
+
+    @Override
+    public void forgetPod(NamespacedName name, String uid) {}
+
+    @Override
+    public CompletionStage<Void> sync() {
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

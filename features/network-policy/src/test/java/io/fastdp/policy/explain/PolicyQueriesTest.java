@@ -32,7 +32,7 @@ class PolicyQueriesTest {
     }
 
     private PolicyReport check(String name, String spec) {
-        return answer(questions.change(List.of(PolicyReader.read(KnownCluster.policyTree(name, spec)))));
+        return answer(questions.change(List.of(PolicyReader.read(KnownCluster.policyTree(name, spec))), false));
     }
 
     @Test
@@ -75,8 +75,11 @@ class PolicyQueriesTest {
 
     @Test
     void errorsInAPolicyToBeCheckedComeFirst() {
-        PolicyReport answer = answer(questions.change(List.of(PolicyReader.read(KnownCluster.policyTree(
-                "wrong", "{'podSelector':{'matchLabels':{'app':'none'}},'ingress':[{'ports':[{'port':'HTTP'}]}]}")))));
+        PolicyReport answer = answer(questions.change(
+                List.of(PolicyReader.read(KnownCluster.policyTree(
+                        "wrong",
+                        "{'podSelector':{'matchLabels':{'app':'none'}},'ingress':[{'ports':[{'port':'HTTP'}]}]}"))),
+                false));
 
         assertThat(answer.text()).startsWith("blocked: there are errors").contains("ports[0].port", "\nallowed: ");
         assertThat(JsonWriter.compact(answer.fields())).startsWith("{\"verdict\":\"blocked\"");
@@ -293,7 +296,8 @@ class PolicyQueriesTest {
                 "{'podSelector':{'matchLabels':{'app':'db'}},'ingress':[{'from':[{'ipBlock':{'cidr':'10.0.0.1/32'}}]}]}");
         cluster.policy("db", "{'podSelector':{'matchLabels':{'app':'db'}},'ingress':[{}]}");
 
-        assertThat(answer(questions.change(List.of(PolicyReader.read(before)))).text())
+        assertThat(answer(questions.change(List.of(PolicyReader.read(before)), false))
+                        .text())
                 .startsWith("allowed: ");
         assertThat(check(
                                 "db",
