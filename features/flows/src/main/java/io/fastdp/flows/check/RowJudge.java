@@ -63,11 +63,9 @@ public final class RowJudge {
         var evaluator = new FlowEvaluator(recorded.header().networks());
         Function<PolicyEvaluator, ConnectionVerdict> verdict =
                 policies -> evaluator.evaluate(row.flow(), row.seenBy() == FlowRow.SeenBy.SENDER, policies);
-        ConnectionVerdict after = verdict.apply(then);
-        if (after.allowed() || !verdict.apply(now).allowed()) {
-            return Optional.empty();
-        }
-        ConnectionVerdict.Side side = after.egress().reason().allowed() ? after.ingress() : after.egress();
-        return Optional.of(new Cut(index, side.type(), side.refusal()));
+        Optional<ConnectionVerdict.Side> blocking = verdict.apply(then).blocking();
+        return blocking.isPresent() && verdict.apply(now).allowed()
+                ? blocking.map(side -> new Cut(index, side.type(), side.refusal()))
+                : Optional.empty();
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.flows.count;
 
 import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Multiset;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.nft.CountedElement;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.policy.AttemptedConnection;
@@ -9,7 +10,6 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -80,15 +80,10 @@ final class CounterBaseline {
                 || (packets == before.tried() && last.start() > before.lastPacket() + TIMEOUT / 2)) {
             before = new Previous(0, 0, last.end(), lastDump); // The element is new, or it expired and was added again.
         }
+        long readAt = tried.at().start();
         long attempts = packets - before.tried();
         if (attempts <= 0) {
-            previous.put(
-                    key,
-                    new Previous(
-                            packets,
-                            before.passed(),
-                            before.lastPacket(),
-                            tried.at().start()));
+            previous.put(key, new Previous(packets, before.passed(), before.lastPacket(), readAt));
             return;
         }
         Optional<Reading> passed = lookup.find(key);
@@ -96,10 +91,7 @@ final class CounterBaseline {
         long passedBefore = total < before.passed() ? 0 : before.passed();
         // The lookup happens after the dump, so it may include newer connections. The next dump will report those.
         long allowed = Math.min(attempts, total - passedBefore);
-        previous.put(
-                key,
-                new Previous(
-                        packets, passedBefore + allowed, last.end(), tried.at().start()));
+        previous.put(key, new Previous(packets, passedBefore + allowed, last.end(), readAt));
         Interval all = attempts == 1 ? last : new Interval(Math.min(before.readAt(), last.start()), last.end());
         if (allowed > 0) {
             Interval lastPassed = passed.orElseThrow().lastPacket();
@@ -133,15 +125,11 @@ final class CounterBaseline {
     private static AttemptedConnection connection(FieldValue key) {
         byte[] octets = key.octets();
         int length = (octets.length - 2 * Integer.BYTES) / 2;
-        try {
-            return new AttemptedConnection(
-                    InetAddress.getByAddress(Arrays.copyOf(octets, length)),
-                    InetAddress.getByAddress(Arrays.copyOfRange(octets, length, 2 * length)),
-                    Byte.toUnsignedInt(octets[2 * length]),
-                    ByteBuffer.wrap(octets).getChar(2 * length + Integer.BYTES));
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(key + " is not the key of a connection", e);
-        }
+        return new AttemptedConnection(
+                IpAddresses.of(Arrays.copyOf(octets, length)),
+                IpAddresses.of(Arrays.copyOfRange(octets, length, 2 * length)),
+                Byte.toUnsignedInt(octets[2 * length]),
+                ByteBuffer.wrap(octets).getChar(2 * length + Integer.BYTES));
     }
 
     void clear() {

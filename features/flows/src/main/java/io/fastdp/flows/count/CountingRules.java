@@ -88,12 +88,10 @@ record CountingRules(String bridge, List<IpPrefix> networks, Set<InetAddress> ov
      */
     TableContent tracked(boolean hasIpvs) {
         List<NftRule> postrouting = new ArrayList<>(selectZone(PASSED));
-        postrouting.add(
-                0,
-                NftRule.builder()
-                        .outgoingIs(bridge)
-                        .is(PacketField.SOURCE_TYPE, FieldValue.u32(RTN_LOCAL))
-                        .goTo(HOST));
+        postrouting.addFirst(NftRule.builder()
+                .outgoingIs(bridge)
+                .is(PacketField.SOURCE_TYPE, FieldValue.u32(RTN_LOCAL))
+                .goTo(HOST));
         TableContent table = counting(List.of(Zone.values()), NftFamily.INET)
                 .chain(NftChain.of(GROUP), groupRules())
                 .chain(NftChain.of(TRIED), selectZone(TRIED))

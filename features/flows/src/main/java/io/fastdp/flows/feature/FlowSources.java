@@ -59,36 +59,27 @@ record FlowSources(LaunchConfig config, Node node, ContainerRuntime containers) 
         Map<InetAddress, Place> places = new HashMap<>();
         List<IpPrefix> networks = networks();
         Optional<AllocatorStatus> ring = node.allocator().map(AllocatorService::status);
-        wanted.stream()
-                .filter(address -> networks.stream().anyMatch(each -> each.contains(address)))
-                .forEach(address -> places.put(
-                        address,
-                        new Place(
-                                ring.flatMap(it -> it.entryOf(Ipv6Range.ipv4Of(address)))
-                                        .map(AllocatorStatus.Entry::peer)
-                                        .filter(peer -> !peer.equals(self)),
-                                Optional.empty())));
+        for (InetAddress address : wanted) {
+            if (networks.stream().anyMatch(each -> each.contains(address))) {
+                Optional<PeerName> owner = ring.flatMap(it -> it.entryOf(Ipv6Range.ipv4Of(address)))
+                        .map(AllocatorStatus.Entry::peer);
+                places.put(address, new Place(owner.filter(peer -> !peer.equals(self)), Optional.empty()));
+            }
+        }
         EndpointTable endpoints = endpoints();
-        endpoints
-                .remote()
-                .forEach((mac, each) -> Sets.intersection(each.addresses(), wanted)
-                        .forEach(address -> places.put(
-                                address,
-                                new Place(
-                                        Optional.of(each.peer()),
-                                        Optional.of(each.peer())
-                                                .filter(peer -> peer.value() == mac.toLong())
-                                                .map(node.network().known()::nickName)))));
-        endpoints
-                .local()
-                .forEach((mac, each) -> each.addresses()
-                        .forEach(address -> places.put(
-                                address,
-                                new Place(
-                                        Optional.empty(),
-                                        self.value() == mac.toLong()
-                                                ? Optional.of(config.identity().nickName())
-                                                : Optional.empty()))));
+        endpoints.remote().forEach((mac, each) -> {
+            for (InetAddress address : Sets.intersection(each.addresses(), wanted)) {
+                Optional<String> bridgeOf = each.peer().value() == mac.toLong()
+                        ? Optional.of(node.network().known().nickName(each.peer()))
+                        : Optional.empty();
+                places.put(address, new Place(Optional.of(each.peer()), bridgeOf));
+            }
+        });
+        endpoints.local().forEach((mac, each) -> {
+            Optional<String> bridgeOf =
+                    self.value() == mac.toLong() ? Optional.of(config.identity().nickName()) : Optional.empty();
+            each.addresses().forEach(address -> places.put(address, new Place(Optional.empty(), bridgeOf)));
+        });
         return places;
     }
 

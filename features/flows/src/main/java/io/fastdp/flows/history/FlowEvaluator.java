@@ -43,9 +43,8 @@ public record FlowEvaluator(List<IpPrefix> networks) {
         List<Pod> pods = Stream.concat(
                         pod(flow.source(), connection.source()), pod(flow.destination(), connection.destination()))
                 .toList();
-        Optional<String> domain = Optional.of(flow.destination())
-                .filter(end -> end.kind() == FlowEnd.Kind.OUTSIDE)
-                .map(FlowEnd::name);
+        boolean isToOutside = flow.destination().kind() == FlowEnd.Kind.OUTSIDE;
+        Optional<String> domain = isToOutside ? Optional.of(flow.destination().name()) : Optional.empty();
         PolicyEvaluator among = policies.among(pods, domain);
         if (flow.source().kind() == FlowEnd.Kind.NODE) {
             PolicyEvaluator fromNode = among.fromNode(flow.source().name(), connection.source());
@@ -59,18 +58,12 @@ public record FlowEvaluator(List<IpPrefix> networks) {
      * node is always allowed, and the workload's next pod may run elsewhere.
      */
     private static Stream<Pod> pod(FlowEnd end, InetAddress address) {
-        return Stream.of(end)
-                .filter(FlowEnd::isWorkload)
-                .map(it -> new Pod(
-                        new NamespacedName(it.namespace(), address.getHostAddress()),
-                        PodUid.of(""),
-                        it.podLabels(),
-                        List.of(address),
-                        "?",
-                        true,
-                        false,
-                        Lists.transform(
-                                it.ports(),
-                                port -> new Pod.Port(new PortName(port.protocol(), port.name()), port.number()))));
+        if (!end.isWorkload()) {
+            return Stream.empty();
+        }
+        var name = new NamespacedName(end.namespace(), address.getHostAddress());
+        List<Pod.Port> ports = Lists.transform(
+                end.ports(), port -> new Pod.Port(new PortName(port.protocol(), port.name()), port.number()));
+        return Stream.of(new Pod(name, PodUid.of(""), end.podLabels(), List.of(address), "?", true, false, ports));
     }
 }

@@ -53,14 +53,11 @@ public final class FlowHistory {
                 rows.remove(owner, key).map(it -> it.tally().plus(row.tally())).orElse(row.tally());
         if (sum.count() > 0) {
             int weight = 1 + (source.size() + row.flow().destination().size()) / ROW_SIZE;
-            rows.put(new FairTable.Entry<>(
-                            owner, key, new Value(sum, row.refusal().orElse(null)), weight))
-                    .forEach(lost -> add(
-                            Gap.EVICTED,
-                            new Tally(
-                                    1,
-                                    lost.value().tally().first(),
-                                    lost.value().tally().last())));
+            Value value = new Value(sum, row.refusal().orElse(null));
+            for (var evicted : rows.put(new FairTable.Entry<>(owner, key, value, weight))) {
+                Tally lost = evicted.value().tally();
+                add(Gap.EVICTED, new Tally(1, lost.first(), lost.last()));
+            }
         }
     }
 

@@ -1,7 +1,6 @@
 package io.fastdp.flows.history;
 
 import com.google.common.math.LongMath;
-import com.google.common.primitives.Longs;
 import com.google.common.primitives.UnsignedInteger;
 import io.fastdp.base.json.JsonRecord;
 import java.time.Instant;
@@ -28,6 +27,6 @@ public record Tally(long count, long first, long last) implements JsonRecord {
     }
 
     private static Instant toInstant(long seconds) {
-        return Instant.ofEpochSecond(Longs.constrainToRange(seconds, 0, UnsignedInteger.MAX_VALUE.longValue()));
+        return Instant.ofEpochSecond(Math.clamp(seconds, 0, UnsignedInteger.MAX_VALUE.longValue()));
     }
 }

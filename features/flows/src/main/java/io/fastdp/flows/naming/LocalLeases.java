@@ -64,16 +64,9 @@ public final class LocalLeases {
         boolean hasEnded = version > before;
         leases.values().removeIf(lease -> lease.isExpired(unseen.end()));
         for (Holding each : Iterables.limit(added, Lease.MAX_PER_NODE - leases.size())) {
-            version++;
-            leases.put(
-                    version,
-                    new Lease(
-                            version,
-                            version,
-                            each.address(),
-                            new Interval(unseen.end(), Lease.OPEN),
-                            each.container(),
-                            Optional.empty()));
+            long id = ++version;
+            var period = new Interval(unseen.end(), Lease.OPEN);
+            leases.put(id, new Lease(id, id, each.address(), period, each.container(), Optional.empty()));
         }
         return hasEnded;
     }

@@ -69,10 +69,10 @@ public final class FlowChanges {
         boolean skipsSender = nodes.size() > 1 && failed.isEmpty();
         List<FlowRow> added = new ArrayList<>();
         present.forEach((key, row) -> {
-            Long before = counts.put(key, row.tally().count());
-            long count = row.tally().count()
-                    - (before == null || before > row.tally().count() ? 0 : before);
-            boolean isNew = answered.contains(key.node()) || row.tally().last() >= since.getEpochSecond();
+            Tally total = row.tally();
+            Long before = counts.put(key, total.count());
+            long count = total.count() - (before == null || before > total.count() ? 0 : before);
+            boolean isNew = answered.contains(key.node()) || total.last() >= since.getEpochSecond();
             boolean isRepeated = skipsSender
                     && !row.isBlocked()
                     && row.seenBy() == FlowRow.SeenBy.SENDER
@@ -80,14 +80,8 @@ public final class FlowChanges {
                     && row.flow().destination().isAttached();
             Collections.addAll(ends, row.flow().source(), row.flow().destination());
             if (count > 0 && isNew && !isRepeated) {
-                added.add(withTally(
-                        row,
-                        new Tally(
-                                count,
-                                before == null
-                                        ? row.tally().first()
-                                        : row.tally().last(),
-                                row.tally().last())));
+                added.add(
+                        withTally(row, new Tally(count, before == null ? total.first() : total.last(), total.last())));
             }
         });
         nodes.stream()

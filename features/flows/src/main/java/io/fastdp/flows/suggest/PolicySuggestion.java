@@ -280,7 +280,7 @@ public final class PolicySuggestion {
             return Optional.of(new Peer.Address(address, end.name()));
         }
         Peer nodes = isMasqueraded ? new Peer.Forwarded(version) : new Peer.Nodes(version);
-        return Optional.of(nodes).filter(it -> !writer.blocks(it).isEmpty());
+        return writer.blocks(nodes).isEmpty() ? Optional.empty() : Optional.of(nodes);
     }
 
     /** Returns the workload at one end of a flow, if it gets a policy. */

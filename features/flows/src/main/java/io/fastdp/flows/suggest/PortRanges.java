@@ -58,22 +58,16 @@ public final class PortRanges {
 
     /** A port at either end that was used far more often than the others is a fixed one, such as that of the control connection. */
     private static List<Integer> withoutOutliers(List<Integer> ports, Map<Integer, Long> counts) {
-        long limit = 2
-                + 4
-                        * ports.stream()
-                                .mapToLong(counts::get)
-                                .sorted()
-                                .skip(ports.size() / 2)
-                                .findFirst()
-                                .orElse(0);
+        long median = ports.stream().mapToLong(counts::get).sorted().toArray()[ports.size() / 2];
+        long limit = 2 + 4 * median;
         List<Integer> usual = ports.stream()
                 .filter(port -> counts.getOrDefault(port, 0L) <= limit)
                 .toList();
-        return ports.subList(ports.indexOf(usual.get(0)), ports.indexOf(usual.get(usual.size() - 1)) + 1);
+        return ports.subList(ports.indexOf(usual.getFirst()), ports.indexOf(usual.getLast()) + 1);
     }
 
     private static Optional<Range<Integer>> estimate(List<Integer> ports, Map<Integer, Long> counts) {
-        Range<Integer> seen = Range.closed(ports.get(0), ports.get(ports.size() - 1));
+        Range<Integer> seen = Range.closed(ports.getFirst(), ports.getLast());
         int width = seen.upperEndpoint() - seen.lowerEndpoint() + 1;
         long rare = ports.stream()
                 .filter(port -> counts.getOrDefault(port, 0L) <= 2)
@@ -93,9 +87,7 @@ public final class PortRanges {
         int unit = Math.min(1000, IntMath.pow(10, IntMath.log10(5 * width / ports.size(), RoundingMode.CEILING)));
         return Optional.of(Range.closed(
                 Math.max(FIRST_UNPRIVILEGED, seen.lowerEndpoint() / unit * unit),
-                Math.min(
-                        PolicyRule.PortRange.LAST,
-                        IntMath.divide(seen.upperEndpoint(), unit, RoundingMode.CEILING) * unit)));
+                Math.min(PolicyRule.PortRange.LAST, Math.ceilDiv(seen.upperEndpoint(), unit) * unit)));
     }
 
     /** Whether the ports of a rule list so many single high ports that they were probably chosen at random. */
