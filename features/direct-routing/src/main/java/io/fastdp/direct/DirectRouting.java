@@ -1,5 +1,6 @@
 package io.fastdp.direct;
 
+import com.google.common.base.Stopwatch;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.config.LaunchConfig;
@@ -39,7 +40,7 @@ public final class DirectRouting implements Closeable {
     private final OfferChannel offers;
     private final DirectSession.Totals totals = new DirectSession.Totals();
     private final SupervisedLoop loop;
-    private final long origin = System.nanoTime();
+    private final Stopwatch uptime = Stopwatch.createStarted();
 
     private volatile DirectRoutingStatus status;
 
@@ -61,18 +62,9 @@ public final class DirectRouting implements Closeable {
         return routing;
     }
 
-    /** Removes all kernel state of direct routing. No agent with direct routing may be running. */
-    public static void remove(NetlinkKernel kernel) throws IOException {
-        DirectKernel.remove(kernel);
-    }
-
     /** Returns the latest snapshot, without blocking. */
     public DirectRoutingStatus status() {
         return status;
-    }
-
-    private Duration now() {
-        return Duration.ofNanos(System.nanoTime() - origin);
     }
 
     /** Runs one session, and leaves all packets in the tunnel afterwards. */
@@ -125,17 +117,18 @@ public final class DirectRouting implements Closeable {
                     new NeighbourFinder(config.mesh(), ipsec::covers),
                     installed,
                     paths,
-                    new DirectEndpointSelector(host.state().self(), ranges, installed.adoptedSources(), now()),
+                    new DirectEndpointSelector(
+                            host.state().self(), ranges, installed.adoptedSources(), uptime.elapsed()),
                     totals,
-                    this::now);
+                    uptime::elapsed);
             while (loop.nextRound() && usableProbeAddress().equals(Optional.of(probeAddress))) {
-                ipsec.refresh(now());
+                ipsec.refresh(uptime.elapsed());
                 if (!session.tick()) {
                     LOG.info("Reinstalling direct routing, because its port or the bridge has changed");
                     return;
                 }
                 status = session.status();
-                session.receiveUntil(now().plus(session.scheduleTick()));
+                session.receiveUntil(uptime.elapsed().plus(session.scheduleTick()));
             }
         }
     }

@@ -31,8 +31,7 @@ record AddressElements(
     }
 
     private SetContent of(MacAddress node) {
-        return () -> addresses(node).entrySet().stream()
-                .filter(each -> IpVersion.of(each.getKey()) == version)
+        return () -> Rules.entries(addresses(node), version)
                 .map(each -> encoder.encode(node, each.getKey(), each.getValue()));
     }
 

@@ -201,7 +201,7 @@ public final class DirectKernel implements Closeable {
         }
     }
 
-    /** Removes all state. */
+    /** Removes all state. No agent with direct routing may be running. */
     public static void remove(NetlinkKernel kernel) throws IOException {
         AgentTable.DIRECT_ON_BRIDGE.remove(kernel);
         AgentTable.DIRECT.remove(kernel);

@@ -111,12 +111,8 @@ final class DirectTables {
                 PacketCount count = new PacketCount(counter.packets(), counter.octets());
                 PathId path = counters.get(counter.name());
                 if (path != null) {
-                    sent.put(
-                            path,
-                            new PacketCount(
-                                    count.packets(),
-                                    count.bytes()
-                                            - count.packets() * node.exitHook().headerBytes()));
+                    long headers = count.packets() * node.exitHook().headerBytes();
+                    sent.put(path, new PacketCount(count.packets(), count.bytes() - headers));
                 } else if (counter.name().equals(ReceiveRules.RECEIVED)) {
                     received = count;
                 } else if (counter.name().equals(ReceiveRules.REFUSED)) {

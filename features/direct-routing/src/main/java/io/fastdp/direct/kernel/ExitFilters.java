@@ -39,12 +39,8 @@ final class ExitFilters {
                 if (!wanted.equals(cards) || !installed(route, exit).equals(filters)) {
                     remove(route, exit);
                     for (int i = 0; i < wanted.size(); i++) {
-                        route.redirects()
-                                .addOutgoing(
-                                        exit,
-                                        FIRST + i,
-                                        wanted.get(i).mac(),
-                                        wanted.get(i).link());
+                        Segment card = wanted.get(i);
+                        route.redirects().addOutgoing(exit, FIRST + i, card.mac(), card.link());
                     }
                 }
             };

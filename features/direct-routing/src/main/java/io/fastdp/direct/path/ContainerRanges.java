@@ -23,16 +23,11 @@ public record ContainerRanges(Cidr ipv4, Optional<Ipv6Range> ipv6) {
         if (address instanceof Inet4Address v4) {
             return ipv4.contains(v4) && ipv6.filter(Ipv6Range::only).isEmpty();
         }
-        return ipv6.filter(range -> range.isDerived(address)).isPresent() && ipv4.contains(allocated(address));
+        return ipv6.filter(range -> range.isDerived(address)).isPresent() && ipv4.contains(Ipv6Range.ipv4Of(address));
     }
 
     /** The address of one IP version that stands for an allocated address. */
     public InetAddress address(Inet4Address allocated, boolean asIpv6) {
         return asIpv6 ? ipv6.orElseThrow().derive(allocated) : allocated;
-    }
-
-    /** The allocated address for which an address of either version stands. */
-    static Inet4Address allocated(InetAddress address) {
-        return address instanceof Inet4Address v4 ? v4 : Ipv6Range.ipv4Of(address);
     }
 }

@@ -183,15 +183,9 @@ public final class DirectPaths {
                 peer.nextRequest = now.plus(OFFERS.delay(peer.requests++));
             }
             if (asks || owedReplies.contains(name)) {
-                due.put(
-                        name,
-                        new Offer(
-                                token,
-                                segment.mac(),
-                                probeAddress,
-                                versions.contains(false),
-                                versions.contains(true),
-                                asks));
+                boolean hasIpv4 = versions.contains(false);
+                boolean hasIpv6 = versions.contains(true);
+                due.put(name, new Offer(token, segment.mac(), probeAddress, hasIpv4, hasIpv6, asks));
             }
         }));
         owedReplies.clear();

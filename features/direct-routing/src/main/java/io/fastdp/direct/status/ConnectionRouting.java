@@ -27,7 +27,7 @@ public final class ConnectionRouting implements Function<ConnectionReport, Featu
 
     @Override
     public FeatureStatus.ConnectionNote apply(ConnectionReport connection) {
-        Optional<DirectRoutingStatus.Path> path = path(connection);
+        Optional<DirectRoutingStatus.Path> path = connection.peer().map(peer -> byPeer.get(peer.name()));
         if (path.filter(it -> it.tunnelled().isEmpty()).isPresent()) {
             return new FeatureStatus.ConnectionNote(" direct", Map.of("direct", true));
         }
@@ -39,9 +39,5 @@ public final class ConnectionRouting implements Function<ConnectionReport, Featu
                 .map(TunnelReasonText::of)
                 .map(why -> new FeatureStatus.ConnectionNote(" tunnel=" + why, Map.of("tunnelled", why)))
                 .orElse(FeatureStatus.ConnectionNote.NONE);
-    }
-
-    private Optional<DirectRoutingStatus.Path> path(ConnectionReport connection) {
-        return connection.peer().map(peer -> byPeer.get(peer.name()));
     }
 }

@@ -10,6 +10,7 @@ import io.fastdp.direct.DirectRouting;
 import io.fastdp.direct.DirectRoutingHost;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.Retirement;
+import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.feature.Feature;
 import io.fastdp.feature.FeatureContext;
@@ -101,7 +102,7 @@ public final class DirectRoutingFeature implements Feature<DirectRoutingFeature.
 
     @Override
     public List<String> remove(NetlinkKernel kernel) throws IOException {
-        DirectRouting.remove(kernel); // Its tables record the settings to restore.
+        DirectKernel.remove(kernel); // Its tables record the settings to restore.
         return List.of();
     }
 

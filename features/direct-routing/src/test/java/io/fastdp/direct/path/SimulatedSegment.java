@@ -196,7 +196,7 @@ final class SimulatedSegment {
                 filterProbesSent++;
             }
             Node to = nodes.stream()
-                    .filter(each -> each.address.equals(ContainerRanges.allocated(probe.destination())))
+                    .filter(each -> each.address.equals(Ipv6Range.ipv4Of(probe.destination())))
                     .findFirst()
                     .orElseThrow();
             if (!broken.contains(new Direction(this, to))
