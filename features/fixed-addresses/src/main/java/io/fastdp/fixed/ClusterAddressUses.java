@@ -81,10 +81,10 @@ final class ClusterAddressUses {
         holders.sort(
                 Comparator.comparingLong((Holder each) -> Ipv4.toLong(each.use().address()))
                         .thenComparing(Holder::node));
-        Optional<String> mismatch = Optional.of(others)
-                .filter(all -> !all.isEmpty())
-                .map(all -> "this node has the fixed range " + range + ", but "
-                        + LogMessageFormatter.singleLine(Abridged.join(all, MAX_NAMED)));
+        Optional<String> mismatch = others.isEmpty()
+                ? Optional.empty()
+                : Optional.of("this node has the fixed range " + range + ", but "
+                        + LogMessageFormatter.singleLine(Abridged.join(others, MAX_NAMED)));
         return new View(new FixedStatus(range, List.copyOf(holders), mismatch), Map.copyOf(present), isComplete);
     }
 

@@ -36,6 +36,7 @@ import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.mesh.topology.Topology;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.enforcement.PolicyControl;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -164,12 +165,13 @@ public final class FixedAddresses implements Reservations.Range, Closeable {
      *
      * @param api present on Kubernetes
      * @param allowed keeps the addresses that namespaces are allowed for the next agent
+     * @param policies present if this node enforces network policies
      * @return who decides the addresses of pods; empty without an API server
      */
     public Optional<FixedAddressSource> start(
             Optional<ApiServerClient> api,
             StateFile allowed,
-            PodPolicies policies,
+            Optional<PolicyControl> policies,
             GrantTransport transport,
             GatewaySource gateway) {
         GrantConfirmations confirmations = new GrantConfirmations(transport, () -> view.nodes(), CONFIRMATION_TIMEOUT);

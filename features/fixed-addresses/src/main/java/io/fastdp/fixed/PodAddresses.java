@@ -25,6 +25,8 @@ import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.kubernetes.api.ApiServerClient;
+import io.fastdp.policy.enforcement.PolicyControl;
+import io.fastdp.policy.model.NamespacedName;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -67,7 +69,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
     private final VacantAddressGuard guard;
     private final StaleContainers stale;
     private final StaticPods staticPods;
-    private final PodPolicies policies;
+    private final Optional<PolicyControl> policies;
     private final GrantConfirmations confirmations;
     private final GatewaySource gateways;
     private final ExecutorService threads = Threads.pool("fastdp-fixed-api", THREADS, Integer.MAX_VALUE);
@@ -82,7 +84,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             FixedAddresses.Node node,
             ApiServerClient api,
             StateFile allowed,
-            PodPolicies policies,
+            Optional<PolicyControl> policies,
             GrantConfirmations confirmations,
             GatewaySource gateways) {
         this.gateways = gateways;
@@ -93,12 +95,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
         this.cluster = new KubernetesPodApi(api);
         this.arbiter = new Arbiter(cluster, () -> fixed.status().holdersWithReserved());
         this.guard = new VacantAddressGuard(
-                fixed.status().range(),
-                api,
-                allowed,
-                node.problems(),
-                node.attached().ownership(),
-                fixed::changed);
+                fixed.network(), api, allowed, node.problems(), node.attached().ownership(), fixed::changed);
         this.staticPods = new StaticPods(cluster, node.problems(), Stopwatch.createStarted()::elapsed);
         this.stale = new StaleContainers(cluster, node.ports(), threads);
     }
@@ -113,7 +110,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             toldPolicies = uids;
             Map<InetAddress, Set<String>> all = new HashMap<>(uids);
             node.ipv6().ifPresent(ipv6 -> uids.forEach((address, pods) -> all.put(ipv6.derive(address), pods)));
-            policies.setHolders(all);
+            policies.ifPresent(it -> it.setFixedAddresses(all));
         }
         guard.update(containers);
         stale.examine(containers, fixed::addressesOf, uids);
@@ -125,14 +122,18 @@ final class PodAddresses implements FixedAddressSource, Closeable {
         staticPods.examine(withoutFixed, threads);
     }
 
-    /** See {@link PodPolicies#forget}. */
+    /** Has network policies treat these pods as deleted. The stage completes when the kernel enforces all changes so far. */
     CompletionStage<Void> forget(Set<PodRef> gone) {
-        return policies.forget(gone);
+        if (policies.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        gone.forEach(pod -> policies.get().forgetPod(new NamespacedName(pod.namespace(), pod.name()), pod.uid()));
+        return policies.get().sync();
     }
 
     @Override
     public boolean covers(Inet4Address address) {
-        return fixed.status().range().contains(address);
+        return fixed.network().contains(address);
     }
 
     @Override
@@ -151,10 +152,11 @@ final class PodAddresses implements FixedAddressSource, Closeable {
     }
 
     private static Optional<Cidr> named(RequestedAddress wanted) {
-        if (wanted instanceof RequestedAddress.Given given) {
-            return Optional.of(given.address());
-        }
-        return wanted instanceof RequestedAddress.Fixed one ? Optional.of(one.address()) : Optional.empty();
+        return switch (wanted) {
+            case RequestedAddress.Given given -> Optional.of(given.address());
+            case RequestedAddress.Fixed one -> Optional.of(one.address());
+            default -> Optional.empty();
+        };
     }
 
     /** One CNI call. Each run is an attempt. */
@@ -228,11 +230,8 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             PodApi.Pod pod = found.orElseThrow(() -> new IOException("the API server does not have the pod " + ref));
             ordinary.invalidate(pod.ref().uid());
             try {
-                Optional<AddressRequest> request = AddressRequest.of(
-                        pod,
-                        interfaceName,
-                        named(wanted).map(Cidr::address),
-                        fixed.status().range());
+                Optional<AddressRequest> request =
+                        AddressRequest.of(pod, interfaceName, named(wanted).map(Cidr::address), fixed.network());
                 if (request.isEmpty()) {
                     ordinary.put(pod.ref().uid(), true);
                     return CompletableFuture.completedFuture(wanted);
@@ -255,6 +254,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             Inet4Address address = grant.address();
             Map<String, String> everUsed =
                     request.guest().isPresent() ? cluster.table().entries() : Map.of();
+            LongPredicate isWanted = each -> request.contains(each) || everUsed.containsKey(Ipv4.format(each));
             return confirmations
                     .await(grant)
                     .thenComposeAsync(
@@ -265,25 +265,20 @@ final class PodAddresses implements FixedAddressSource, Closeable {
                                 }
                                 fixed.granted(AddressUse.of(address, request.pod()));
                                 int length = (subnet.contains(address) ? subnet : ipam.range()).prefixLength();
-                                Optional<RequestedAddress.Launcher> launcher = request.guest()
-                                        .map(any -> new RequestedAddress.Launcher(
-                                                grant.isShared()
-                                                        ? GuestPort.Role.SECOND_LAUNCHER
-                                                        : GuestPort.Role.FIRST_LAUNCHER,
-                                                gateway(each -> request.contains(each)
-                                                        || everUsed.containsKey(Ipv4.format(each)))));
+                                var launcher = request.guest().map(_ -> launcher(grant, isWanted));
                                 return CompletableFuture.completedFuture(
                                         new RequestedAddress.Given(new Cidr(address, length), launcher));
                             },
                             threads);
         }
 
-        private Optional<Inet4Address> gateway(LongPredicate isWanted) {
+        private RequestedAddress.Launcher launcher(Grant grant, LongPredicate isWanted) {
+            var role = grant.isShared() ? GuestPort.Role.SECOND_LAUNCHER : GuestPort.Role.FIRST_LAUNCHER;
             try {
-                return Optional.of(gateways.gateway(isWanted));
+                return new RequestedAddress.Launcher(role, Optional.of(gateways.gateway(isWanted)));
             } catch (IOException e) {
                 LOG.warn("The guest of pod {} gets a gateway that ends with this node: {}", ref, e.getMessage());
-                return Optional.empty();
+                return new RequestedAddress.Launcher(role, Optional.empty());
             }
         }
 

@@ -61,7 +61,7 @@ final class StaleContainers {
 
     private void detachIfGone(Attachment container, PodRef pod) {
         try {
-            if (!cluster.isAlive(pod)) {
+            if (cluster.living(pod).isEmpty()) {
                 if (container.guest().isPresent()) {
                     LOG.info("Detaching the launcher pod {}, which has ended", pod);
                 } else {

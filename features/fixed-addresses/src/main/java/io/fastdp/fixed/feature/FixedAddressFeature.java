@@ -4,7 +4,6 @@ import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.file.StateFile;
 import io.fastdp.controller.attach.AttachmentHooks;
 import io.fastdp.controller.attach.FixedAddressSource;
-import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.config.FixedRange;
 import io.fastdp.diagnostics.doctor.finding.DoctorNote;
 import io.fastdp.diagnostics.doctor.reading.DoctorScan;
@@ -30,7 +29,6 @@ import io.fastdp.feature.http.HttpPath;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.fixed.FixedAddresses;
 import io.fastdp.fixed.FixedStatus;
-import io.fastdp.fixed.PodPolicies;
 import io.fastdp.fixed.RoutedRange;
 import io.fastdp.fixed.gossip.Holder;
 import io.fastdp.fixed.reserved.Reservations;
@@ -40,17 +38,14 @@ import io.fastdp.ipam.address.Span;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.enforcement.PolicyControl;
-import io.fastdp.policy.model.NamespacedName;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
@@ -135,9 +130,10 @@ public final class FixedAddressFeature implements Feature<FixedRange, FixedStatu
             @Override
             public List<DoctorNote> notes(
                     AgentReport report, NodeReadings readings, DoctorScan scan, NetlinkKernel kernel) {
-                return FixedRangeAdvice.note(report).stream()
-                        .map(DoctorNote::of)
-                        .toList();
+                return report.fixedRange()
+                        .map(fixed ->
+                                FixedRangeFormatter.notes(fixed, report.router().nickName()))
+                        .orElse(List.of());
             }
         };
     }
@@ -248,7 +244,7 @@ public final class FixedAddressFeature implements Feature<FixedRange, FixedStatu
                     platform.service(ApiServerClient.class),
                     new StateFile(AgentFile.ALLOWED_ADDRESSES.path(
                             context.config().identity().dbPrefix())),
-                    new Policies(platform.service(PolicyControl.class)),
+                    platform.service(PolicyControl.class),
                     (peer, grant, timeout) -> FixedAddressRpc.send(rpc, peer, grant, timeout),
                     this::reserveGateway);
             rpc.register(FixedAddressRpc.KIND, (requester, request) -> FixedAddressRpc.handle(addresses, request));
@@ -269,21 +265,6 @@ public final class FixedAddressFeature implements Feature<FixedRange, FixedStatu
         @Override
         public Optional<FixedStatus> snapshot() {
             return Optional.of(addresses.status());
-        }
-    }
-
-    /** Does nothing on a node that enforces no policies. */
-    private record Policies(Optional<PolicyControl> control) implements PodPolicies {
-        @Override
-        public void setHolders(Map<InetAddress, Set<String>> uids) {
-            control.ifPresent(it -> it.setFixedAddresses(uids));
-        }
-
-        @Override
-        public CompletionStage<Void> forget(Set<PodRef> gone) {
-            control.ifPresent(it ->
-                    gone.forEach(pod -> it.forgetPod(new NamespacedName(pod.namespace(), pod.name()), pod.uid())));
-            return control.map(PolicyControl::sync).orElseGet(() -> CompletableFuture.completedFuture(null));
         }
     }
 }

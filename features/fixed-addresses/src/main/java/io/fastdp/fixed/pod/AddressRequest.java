@@ -24,10 +24,6 @@ public record AddressRequest(PodRef pod, String interfaceName, List<Span> spans,
 
     private static final Pattern MISSPELT = Pattern.compile("(?i)fastdp\\.io/(fixed-)?ips?(-?address(es)?)?");
 
-    public AddressRequest(PodRef pod, String interfaceName, List<Span> spans) {
-        this(pod, interfaceName, spans, Optional.empty());
-    }
-
     /**
      * Finds what a pod asks for, by its annotation or through CNI.
      *

@@ -55,12 +55,7 @@ public interface PodApi {
     /** Sets one entry, unless the table has changed since it was read. Returns whether it was set. */
     boolean compareAndSet(Table read, String address, String entry) throws IOException;
 
-    /** Whether a pod may still use its address: its object exists, and its containers have not ended for good. */
-    default boolean isAlive(PodRef holder) throws IOException {
-        return living(holder).isPresent();
-    }
-
-    /** Returns a pod's object if it {@linkplain #isAlive is alive}. */
+    /** Returns a pod's object if the pod may still use its address, because its containers have not ended for good. */
     default Optional<Pod> living(PodRef holder) throws IOException {
         return pod(holder.namespace(), holder.name())
                 .filter(found -> found.ref().isSame(holder) && !found.hasTerminated());

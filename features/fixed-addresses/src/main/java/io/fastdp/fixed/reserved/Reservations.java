@@ -1,6 +1,5 @@
 package io.fastdp.fixed.reserved;
 
-import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.ipam.address.Cidr;
@@ -123,7 +122,7 @@ public final class Reservations {
                             "the fixed range " + range.network() + " has no free address for a gateway: enlarge it"));
             reserve(ReservedAddress.GATEWAY, Ipv4.ofLong(chosen));
         }
-        return Lists.reverse(table.gateways()).get(0);
+        return table.gateways().getLast();
     }
 
     private void requireGateway() throws IOException {

@@ -76,7 +76,7 @@ public final class SharedGateway implements Closeable {
     /** Writes and repairs the tables. A network without a shared gateway has none. */
     public synchronized void reconcile() throws NetlinkException {
         List<BridgeEndpoint> gateways = endpoints();
-        Optional<List<BridgeEndpoint>> any = Optional.of(gateways).filter(all -> !all.isEmpty());
+        Optional<List<BridgeEndpoint>> any = gateways.isEmpty() ? Optional.empty() : Optional.of(gateways);
         frames.maintain(any.map(this::frames));
         host.answers().accept(gateways);
         translation.maintain(any.map(this::translation));

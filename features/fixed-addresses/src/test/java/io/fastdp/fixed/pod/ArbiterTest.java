@@ -31,7 +31,7 @@ class ArbiterTest {
     /** Each call uses a new arbiter, as after a restart. */
     private String claim(PodRef pod, String addresses) throws IOException {
         return new Arbiter(api, () -> announced)
-                .claim(new AddressRequest(pod, "eth0", AddressList.ofPod(addresses)))
+                .claim(new AddressRequest(pod, "eth0", AddressList.ofPod(addresses), Optional.empty()))
                 .address()
                 .getHostAddress();
     }
@@ -53,7 +53,8 @@ class ArbiterTest {
         announced.add(new Holder(AddressUse.of(Cidr.parseAddress(claim(stale, "10.47.0.10")), stale), "node01", true));
         PodRef recorded = api.create("db-0");
         claim(recorded, "10.47.0.10");
-        AddressRequest request = new AddressRequest(api.create("db-0"), "eth0", AddressList.ofPod("10.47.0.10"));
+        AddressRequest request =
+                new AddressRequest(api.create("db-0"), "eth0", AddressList.ofPod("10.47.0.10"), Optional.empty());
         Arbiter arbiter = new Arbiter(api, () -> announced);
 
         assertThat(arbiter.claim(request).replaced()).containsOnly(stale, recorded);
@@ -189,8 +190,8 @@ class ArbiterTest {
                 return;
             }
             PodRef pod = api.pods.containsKey(name) && random.nextBoolean() ? api.pods.get(name) : api.create(name);
-            AddressRequest request =
-                    new AddressRequest(pod, "eth0", AddressList.ofPod(WISHES.get(number % WISHES.size())));
+            AddressRequest request = new AddressRequest(
+                    pod, "eth0", AddressList.ofPod(WISHES.get(number % WISHES.size())), Optional.empty());
             depth++;
             try {
                 Inet4Address address = new Arbiter(api, List::of).claim(request).address();
