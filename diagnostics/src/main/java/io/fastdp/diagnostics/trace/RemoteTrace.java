@@ -11,6 +11,7 @@ import java.util.Optional;
  * packet, and where it saw that packet. Immutable.
  *
  * @param error why that node sent no result; empty if it did
+ * @param isLate whether the request to that node timed out
  * @param node that node's nickname
  * @param name the destination's name on that node
  * @param rows the predicted steps on that node, each with what was observed there
@@ -20,6 +21,7 @@ import java.util.Optional;
  */
 record RemoteTrace(
         Optional<String> error,
+        boolean isLate,
         String node,
         String name,
         List<Row> rows,
@@ -50,9 +52,17 @@ record RemoteTrace(
         }
     }
 
-    static RemoteTrace failed(String node, String why) {
+    static RemoteTrace failed(String node, String why, boolean isLate) {
         return new RemoteTrace(
-                Optional.of(why), node, "", List.of(), Verdict.UNKNOWN, Verdict.UNKNOWN, false, ProbeLosses.NONE);
+                Optional.of(why),
+                isLate,
+                node,
+                "",
+                List.of(),
+                Verdict.UNKNOWN,
+                Verdict.UNKNOWN,
+                false,
+                ProbeLosses.NONE);
     }
 
     /** Returns whether the node sent a result. */

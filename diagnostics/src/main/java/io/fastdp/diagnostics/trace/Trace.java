@@ -221,6 +221,11 @@ public record Trace(
                 .toList();
     }
 
+    /** The destination's node, if it has answered neither the probe nor the request, although the mesh still has it. */
+    Optional<String> silentNode() {
+        return outcome() == Outcome.LOST ? remote.filter(RemoteTrace::isLate).map(RemoteTrace::node) : Optional.empty();
+    }
+
     /** Returns the likeliest of those losses, if no step explains why the probe or its reply was lost. */
     Optional<Loss> suspectedLoss() {
         boolean isExplained = isReached()

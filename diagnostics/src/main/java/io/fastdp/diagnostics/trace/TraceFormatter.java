@@ -240,6 +240,9 @@ public final class TraceFormatter {
         if (trace.observed().sendError().isPresent()) {
             return ": the kernel reports " + trace.observed().sendError().get();
         }
+        if (trace.silentNode().isPresent()) {
+            return " on the way to " + trace.silentNode().get() + ", whose agent does not respond either";
+        }
         return trace.agrees()
                 ? " beyond the part of the path that is visible here"
                 : ", contrary to the prediction, after the last step";
@@ -284,10 +287,13 @@ public final class TraceFormatter {
         if (trace.agrees() && (end.isPresent() || outcome == Outcome.ARRIVED || outcome == Outcome.REFUSED_BY_END)) {
             return end.flatMap(TraceStep::toDo);
         }
-        return Optional.of(
-                trace.firstUnseen().isPresent()
-                        ? "look for a rule that drops it before that step: 'nft list ruleset', 'tc filter show', 'fastdp doctor'"
-                        : "check the destination: run 'fastdp doctor' there, and 'fastdp drops' during real traffic");
+        if (trace.firstUnseen().isPresent()) {
+            return Optional.of(
+                    "look for a rule that drops it before that step: 'nft list ruleset', 'tc filter show', 'fastdp doctor'");
+        }
+        return Optional.of(trace.silentNode()
+                .map(node -> "check that " + node + " is running and connected; 'fastdp nodes' shows its state")
+                .orElse("check the destination: run 'fastdp doctor' there, and 'fastdp drops' during real traffic"));
     }
 
     private record Output(

@@ -77,6 +77,7 @@ public record TraceResponse(
         List<Row> rows = steps.stream().map(Step::toRow).toList();
         return new RemoteTrace(
                 Optional.empty(),
+                false,
                 node,
                 name,
                 rows,

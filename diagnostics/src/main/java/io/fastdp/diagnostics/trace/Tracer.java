@@ -277,14 +277,16 @@ public record Tracer(
             return Optional.empty();
         }
         String node = context.agent().ownerName();
+        boolean isLate = false;
         try {
             String peer = context.agent().owner().map(Owner::name).orElse("");
             TraceRequest request = TraceRequest.of(context, probe, timeout);
             RpcReply<TraceResponse> reply =
                     agent.peers().requestOne(TraceRpcHandler.KIND, request, peer, timeout.plus(readTime));
+            isLate = reply.isLate();
             return Optional.of(reply.answerOrThrow().toTrace(node));
         } catch (IOException e) {
-            return Optional.of(RemoteTrace.failed(node, String.valueOf(e.getMessage())));
+            return Optional.of(RemoteTrace.failed(node, String.valueOf(e.getMessage()), isLate));
         }
     }
 }

@@ -21,6 +21,7 @@ class RemoteTraceTest {
     void responseSurvivesARoundTrip() throws IOException {
         RemoteTrace told = new RemoteTrace(
                 Optional.empty(),
+                false,
                 "node02",
                 "shop/db",
                 List.of(

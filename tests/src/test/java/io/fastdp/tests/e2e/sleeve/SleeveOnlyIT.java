@@ -85,7 +85,8 @@ class SleeveOnlyIT {
 
         assertThat(trace.output().lines().findFirst().orElse(""))
                 .as(trace::toString)
-                .contains("80/tcp: is lost");
+                .containsPattern(
+                        "80/tcp: is lost( on the way to node02, whose agent does not respond|: its node node02 is down)");
     }
 
     @Test
