@@ -6,6 +6,7 @@ import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.StatusSource;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +28,15 @@ class AgentReaderTest {
         });
     }
 
+    /** The first use of Jackson can take longer than the default timeout on a busy machine. */
+    private static DoctorScan scan() {
+        return new DoctorScan(new DoctorTimeout(Duration.ofMinutes(2)), _ -> {});
+    }
+
     @Test
     void problemsAndCounterIncreasesAreRead() {
-        AgentReader reader = new AgentReader(
-                agent(REPORT, new ArrayDeque<>(List.of("""
+        AgentReader reader =
+                new AgentReader(agent(REPORT, new ArrayDeque<>(List.of("""
                                 fastdp_sleeve_drops_total{reason="queue_full"} 1.0
                                 fastdp_upcalls_lost_total 5.0
                                 """, """
@@ -38,9 +44,7 @@ class AgentReaderTest {
                                 fastdp_sleeve_drops_total{reason="queue_full"} 3.0
                                 fastdp_upcalls_lost_total 5.0
                                 fastdp_foreign_flows_total 1.0
-                                """))),
-                new DoctorScan(DoctorTimeout.DEFAULT, what -> {}),
-                CpuLoadReader.begin());
+                                """))), scan(), CpuLoadReader.begin());
 
         reader.begin();
         AgentSnapshot pages = reader.end();
@@ -52,7 +56,7 @@ class AgentReaderTest {
 
     @Test
     void unreadableReportIsUnknownAndNamesTheKey() {
-        DoctorScan look = new DoctorScan(DoctorTimeout.DEFAULT, what -> {});
+        DoctorScan look = scan();
         AgentReader reader =
                 new AgentReader(agent(REPORT.replace("Port", "Prot"), new ArrayDeque<>()), look, CpuLoadReader.begin());
 
@@ -68,7 +72,7 @@ class AgentReaderTest {
                 new ReportReader("here", page -> {
                     throw new IOException("connection refused");
                 }),
-                new DoctorScan(DoctorTimeout.DEFAULT, what -> {}),
+                scan(),
                 CpuLoadReader.begin());
 
         reader.begin();

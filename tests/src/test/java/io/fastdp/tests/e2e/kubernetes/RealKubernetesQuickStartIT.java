@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Test;
 @AnyConfiguration
 @Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesQuickStartIT {
+    private static final String NODES = "kubectl -n kube-system exec daemonset/weave-net -c weave -- fastdp nodes";
+
     @AutoClose
     private final Lab lab = Lab.open();
 
@@ -104,6 +106,8 @@ class RealKubernetesQuickStartIT {
                 .replacing(
                         "\"192.0.2.11 192.0.2.12\"",
                         "\"%s %s\"".formatted(lab.node(1).address(), lab.node(2).address()))
+                // An agent that has just started on an emulated CPU may miss the command's 3 s, and is then "unknown".
+                .replacing(NODES, String.join(" || ", NODES, NODES, NODES))
                 .replacing("./scripts/build && ./scripts/image\n", "");
     }
 
