@@ -5,6 +5,7 @@ import io.fastdp.base.text.Abridged;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
+import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.Inet4Address;
 import java.util.List;
@@ -60,7 +61,7 @@ public record AllocatorStatus(
                 .filter(entry -> !entry.known()
                         && !Spans.intersect(List.of(entry.span()), List.of(Span.of(subnet)))
                                 .isEmpty())
-                .map(entry -> entry.nickName().isEmpty() ? entry.peer().toString() : entry.nickName())
+                .map(entry -> PeerId.displayName(entry.peer().toString(), entry.nickName()))
                 .distinct()
                 .toList();
         String owners = LogMessageFormatter.singleLine(Abridged.join(unreachable, 3));

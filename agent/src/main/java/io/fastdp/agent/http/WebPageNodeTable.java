@@ -10,6 +10,7 @@ import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
 import io.fastdp.feature.FeatureStatus;
 import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.mesh.peer.PeerId;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -187,6 +188,6 @@ final class WebPageNodeTable {
     }
 
     private static String shown(PeerReport peer) {
-        return peer.nickName().isEmpty() ? peer.name() : peer.nickName();
+        return PeerId.displayName(peer.name(), peer.nickName());
     }
 }

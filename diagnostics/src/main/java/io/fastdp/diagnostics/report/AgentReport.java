@@ -16,6 +16,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.SkipReason;
+import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.netlink.route.IpPrefix;
 import java.util.List;
 import java.util.NavigableMap;
@@ -122,7 +123,7 @@ public record AgentReport(
                 .forEach(each ->
                         nodes.merge(each.peer(), each.nickName(), (held, owner) -> owner.isEmpty() ? held : owner));
         nodes.keySet().removeAll(router.nextHops().keySet());
-        nodes.replaceAll((name, nickName) -> LogMessageFormatter.singleLine(nickName.isEmpty() ? name : nickName));
+        nodes.replaceAll((name, nickName) -> LogMessageFormatter.singleLine(PeerId.displayName(name, nickName)));
         return nodes;
     }
 

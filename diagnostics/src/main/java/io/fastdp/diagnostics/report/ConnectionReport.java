@@ -17,6 +17,7 @@ import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
+import io.fastdp.mesh.peer.PeerId;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +53,7 @@ public record ConnectionReport(
     /** A peer's name and nickname. */
     public record Peer(String name, String nickName) implements Capitalized {
         String displayName() {
-            return nickName.isEmpty() ? name : nickName;
+            return PeerId.displayName(name, nickName);
         }
     }
 

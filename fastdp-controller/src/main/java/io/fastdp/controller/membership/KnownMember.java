@@ -2,6 +2,7 @@ package io.fastdp.controller.membership;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.InetAddress;
 import java.util.List;
@@ -29,6 +30,6 @@ public record KnownMember(
 
     /** The nickname, or else the peer name. */
     public String label() {
-        return nickName.isEmpty() ? name.toString() : nickName;
+        return PeerId.displayName(name.toString(), nickName);
     }
 }

@@ -9,7 +9,12 @@ package io.fastdp.mesh.peer;
 public record PeerId(PeerName name, String nickName) {
     /** The name by which people know the peer: its nickname, or its peer name if it has none. */
     public String displayName() {
-        return nickName.isEmpty() ? name.toString() : nickName;
+        return displayName(name.toString(), nickName);
+    }
+
+    /** The same for a peer name that is already text. */
+    public static String displayName(String name, String nickName) {
+        return nickName.isEmpty() ? name : nickName;
     }
 
     /** {@code name(nickname)}, as in Weave Net's logs and status pages, which scripts read. */

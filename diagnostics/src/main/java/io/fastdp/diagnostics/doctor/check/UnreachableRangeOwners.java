@@ -11,6 +11,7 @@ import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
+import io.fastdp.mesh.peer.PeerId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ final class UnreachableRangeOwners {
         for (IpamReport.Entry entry : agent.ipam().map(IpamReport::entries).orElse(List.of())) {
             if (!entry.reachable() && entry.size() > 0 && isLasting(agent, entry.peer())) {
                 sizes.merge(entry.peer(), entry.size(), Long::sum);
-                names.put(entry.peer(), entry.nickName().isEmpty() ? entry.peer() : entry.nickName());
+                names.put(entry.peer(), PeerId.displayName(entry.peer(), entry.nickName()));
             }
         }
         Map<String, String> lastHosts = new HashMap<>();

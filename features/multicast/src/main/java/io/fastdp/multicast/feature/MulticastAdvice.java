@@ -7,6 +7,7 @@ import io.fastdp.diagnostics.doctor.reading.DoctorScan;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.multicast.flooding.FloodSampler;
 import io.fastdp.multicast.flooding.FloodedTraffic;
 import io.fastdp.multicast.group.FloodReason;
@@ -65,10 +66,7 @@ final class MulticastAdvice {
                 .ifPresent(reason -> byReason.put(reason, new ArrayList<>(List.of("this node"))));
         report.floodedPeers()
                 .forEach(peer -> byReason.computeIfAbsent(peer.reason(), reason -> new ArrayList<>())
-                        .add(
-                                peer.nickName().isEmpty()
-                                        ? peer.name()
-                                        : LogMessageFormatter.singleLine(peer.nickName())));
+                        .add(LogMessageFormatter.singleLine(PeerId.displayName(peer.name(), peer.nickName()))));
         List<DoctorNote> notes = new ArrayList<>();
         byReason.forEach((reason, nodes) -> notes.add(new DoctorNote(
                 DoctorNote.names(nodes) + (nodes.size() == 1 ? " is" : " are") + " sent all multicast groups: "

@@ -3,6 +3,7 @@ package io.fastdp.multicast.status;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.text.Plural;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.multicast.status.GroupListing.FloodedNode;
@@ -90,7 +91,7 @@ public final class MulticastFormatter {
                 nodes.size(),
                 nodes.stream()
                         .limit(NAMED)
-                        .map(node -> node.nickName().isEmpty() ? node.name() : node.nickName())
+                        .map(node -> PeerId.displayName(node.name(), node.nickName()))
                         .toList());
     }
 }
