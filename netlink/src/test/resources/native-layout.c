@@ -89,7 +89,7 @@ FIELD(sockaddr_in6, sin6_scope_id, $packet.InetSocketName.SCOPE, 4);
 SIZE(sockaddr_ll, $packet.PacketSocket.SOCKADDR_LL_BYTES);
 FIELD(sockaddr_ll, sll_protocol, $packet.PacketSocket.SLL_PROTOCOL, 2);
 FIELD(sockaddr_ll, sll_ifindex, $packet.PacketSocket.SLL_INDEX, 4);
-FIELD(sockaddr_ll, sll_pkttype, $packet.PacketTap.SLL_TYPE, 1);
+FIELD(sockaddr_ll, sll_pkttype, $packet.PacketSocket.SLL_TYPE, 1);
 SIZE(packet_mreq, $packet.FrameSocket.MREQ_BYTES);
 FIELD(packet_mreq, mr_type, $packet.FrameSocket.MREQ_TYPE, 2);
 SIZE(tpacket_stats, $packet.PacketSocket.STATISTICS_BYTES);

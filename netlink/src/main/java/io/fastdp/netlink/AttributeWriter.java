@@ -73,9 +73,7 @@ public final class AttributeWriter {
     }
 
     public AttributeWriter mac(int type, MacAddress value) {
-        header(type, MacAddress.BYTES);
-        value.writeTo(room(MacAddress.BYTES));
-        return pad4();
+        return header(type, MacAddress.BYTES).putMac(value).pad4();
     }
 
     /** Four bytes for an IPv4 address, sixteen for IPv6, in network order. */
@@ -131,6 +129,11 @@ public final class AttributeWriter {
 
     public AttributeWriter putBe64(long value) {
         return putBe32((int) (value >>> 32)).putBe32((int) value);
+    }
+
+    public AttributeWriter putMac(MacAddress value) {
+        value.writeTo(room(MacAddress.BYTES));
+        return this;
     }
 
     public AttributeWriter putBytes(byte[] value) {

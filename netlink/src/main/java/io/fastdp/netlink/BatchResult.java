@@ -6,10 +6,9 @@ import java.util.List;
  * The result of a batch of netlink requests. The kernel executes every message of a batch, even if others fail.
  * Immutable.
  *
- * @param size number of messages
- * @param failures those that the kernel refused, in order; the others succeeded
+ * @param failures the messages that the kernel refused, in order; the others succeeded
  */
-public record BatchResult(int size, List<Failure> failures) {
+public record BatchResult(List<Failure> failures) {
     /**
      * A refused message.
      *
@@ -22,23 +21,21 @@ public record BatchResult(int size, List<Failure> failures) {
         failures = List.copyOf(failures);
     }
 
-    public boolean isComplete() {
-        return failures.isEmpty();
-    }
-
     /**
      * For callers that need all messages to succeed.
      *
+     * @param harmless errors that do not count as failures
      * @throws NetlinkException the first failure, with the others attached as suppressed
      */
-    public void orThrow() throws NetlinkException {
-        if (failures.isEmpty()) {
-            return;
+    public void orThrow(Errno... harmless) throws NetlinkException {
+        List<NetlinkException> errors = failures.stream()
+                .map(Failure::error)
+                .filter(error -> !error.is(harmless))
+                .toList();
+        if (!errors.isEmpty()) {
+            NetlinkException first = errors.getFirst();
+            errors.stream().skip(1).forEach(first::addSuppressed);
+            throw first;
         }
-        NetlinkException first = failures.get(0).error();
-        for (Failure failure : failures.subList(1, failures.size())) {
-            first.addSuppressed(failure.error());
-        }
-        throw first;
     }
 }

@@ -48,15 +48,11 @@ final class DumpAttempt {
     }
 
     private Acknowledgement collect(int sequence) throws NetlinkException {
-        Acknowledgement status = end;
-        while (status == null) {
+        while (end == null) {
             // Each datagram extends the deadline: a dump may be long, but not stall.
-            for (NetlinkMessage message : stream.answers(operation, sequence, 1, stream.deadline())) {
-                take(message);
-            }
-            status = end;
+            stream.answers(operation, sequence, 1, stream.deadline()).forEach(this::take);
         }
-        return status;
+        return end;
     }
 
     private void take(NetlinkMessage message) {

@@ -44,7 +44,6 @@ public final class LibC {
     public static final int SO_RCVBUFFORCE = 33;
     public static final int SOL_NETLINK = 270;
     public static final int NETLINK_ADD_MEMBERSHIP = 1;
-    public static final int NETLINK_DROP_MEMBERSHIP = 2;
     public static final int MSG_DONTWAIT = 0x40;
     public static final int MSG_TRUNC = 0x20;
     public static final int POLLIN = 0x1;

@@ -8,8 +8,6 @@ package io.fastdp.netlink;
  * one request or event. Immutable.
  */
 public final class MalformedMessageException extends RuntimeException {
-    private final String field;
-
     /**
      * @param offset where in the buffer being read
      * @param field the field being read, by its name in the kernel header
@@ -17,11 +15,5 @@ public final class MalformedMessageException extends RuntimeException {
      */
     public MalformedMessageException(int offset, String field, String problem) {
         super("malformed netlink message: " + field + " at offset " + offset + ": " + problem);
-        this.field = field;
-    }
-
-    /** The field being read. */
-    public String field() {
-        return field;
     }
 }

@@ -72,6 +72,14 @@ public final class MessageVector {
         vectors.bytes().putLong(vector * IOVEC_BYTES, address).putLong(vector * IOVEC_BYTES + 8, length);
     }
 
+    /** Gives each message one of the consecutive slots of this memory to receive into. */
+    public void receiveInto(NativeMemory memory, int slotBytes) {
+        for (int slot = 0; slot < count; slot++) {
+            vector(slot, memory.address() + (long) slot * slotBytes, slotBytes);
+            compose(slot, slot, 1);
+        }
+    }
+
     /** Builds a message from consecutive vectors. */
     public void compose(int message, int firstVector, int number) {
         headers.bytes()

@@ -1,7 +1,6 @@
 package io.fastdp.netlink;
 
 import java.io.IOException;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * error number, and the kernel's explanation if there is one. Immutable, apart from what every {@code Throwable}
  * allows.
  */
-@SuppressWarnings("serial") // never serialised; ExtendedAck and Errno are plain values
+@SuppressWarnings("serial") // never serialised; Errno is a plain value
 public class NetlinkException extends IOException {
     private final String operation;
     private final Errno errno;
-    private final @Nullable ExtendedAck extendedAck;
+    private final @Nullable String explanation;
 
     /**
      * @param operation the operation and its object, such as {@code create bridge weave}
@@ -23,15 +22,11 @@ public class NetlinkException extends IOException {
         this(operation, errno, null, null);
     }
 
-    public NetlinkException(String operation, Errno errno, ExtendedAck extendedAck) {
-        this(operation, errno, extendedAck, null);
-    }
-
     /**
      * Wraps a refusal that occurred within a larger operation, keeping the error number and explanation of the cause.
      */
     public NetlinkException(String operation, NetlinkException cause) {
-        this(operation, cause.errno, cause.extendedAck, cause);
+        this(operation, cause.errno, cause.explanation, cause);
     }
 
     /** A failure that is not a refusal, such as an answer that cannot be decoded. */
@@ -39,19 +34,18 @@ public class NetlinkException extends IOException {
         this(operation, errno, null, cause);
     }
 
-    private NetlinkException(
-            String operation, Errno errno, @Nullable ExtendedAck extendedAck, @Nullable Throwable cause) {
-        super(describe(operation, errno, extendedAck, cause), cause);
+    NetlinkException(String operation, Errno errno, @Nullable String explanation, @Nullable Throwable cause) {
+        super(describe(operation, errno, explanation, cause), cause);
         this.operation = operation;
         this.errno = errno;
-        this.extendedAck = extendedAck;
+        this.explanation = explanation;
     }
 
     private static String describe(
-            String operation, Errno errno, @Nullable ExtendedAck extendedAck, @Nullable Throwable cause) {
+            String operation, Errno errno, @Nullable String explanation, @Nullable Throwable cause) {
         StringBuilder text = new StringBuilder(operation).append(": ").append(errno);
-        if (extendedAck != null) {
-            text.append(": ").append(extendedAck);
+        if (explanation != null) {
+            text.append(": ").append(explanation);
         }
         if (errno.equals(Errno.EPERM)) {
             text.append("; CAP_NET_ADMIN and CAP_NET_RAW are needed");
@@ -72,11 +66,6 @@ public class NetlinkException extends IOException {
 
     public Errno errno() {
         return errno;
-    }
-
-    /** The kernel's explanation. */
-    public Optional<ExtendedAck> extendedAck() {
-        return Optional.ofNullable(extendedAck);
     }
 
     /** Whether the error number is one of these. */

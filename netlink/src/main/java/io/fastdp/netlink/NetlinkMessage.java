@@ -23,8 +23,6 @@ import java.util.List;
 public record NetlinkMessage(int type, int flags, int sequence, int portId, ByteBuffer payload) {
     /** Length of the header, in bytes. */
     public static final int HEADER_BYTES = 16;
-    /** No operation; skip. */
-    public static final int NLMSG_NOOP = 1;
     /** Error, or with number 0 an acknowledgement. */
     public static final int NLMSG_ERROR = 2;
     /** End of a reply in several messages. */
@@ -39,6 +37,11 @@ public record NetlinkMessage(int type, int flags, int sequence, int portId, Byte
     /** A request to be stamped with sequence number and port id by the socket that sends it. */
     public static NetlinkMessage request(int type, int flags, ByteBuffer payload) {
         return new NetlinkMessage(type, flags | NLM_F_REQUEST, 0, 0, payload);
+    }
+
+    /** A request whose payload is what the writer holds. */
+    public static NetlinkMessage request(int type, int flags, AttributeWriter body) {
+        return request(type, flags, body.toByteBuffer());
     }
 
     /** A read-only view with position 0, in native byte order. */

@@ -2,8 +2,6 @@ package io.fastdp.netlink;
 
 /** On/off options of a netlink socket (linux/netlink.h, level {@code SOL_NETLINK}). */
 public enum NetlinkOption {
-    /** Report failed broadcasts to the sender. */
-    BROADCAST_ERROR(4),
     /** Never report lost messages: right for upcalls, wrong for notifications. */
     NO_ENOBUFS(5),
     /** Notifications of all network namespaces that have an id in this one. */

@@ -170,7 +170,7 @@ public final class NetlinkSocket implements Closeable {
                 runChunk(operation, requests, from, to, failures);
                 from = to;
             }
-            return new BatchResult(requests.size(), failures);
+            return new BatchResult(failures);
         });
     }
 
@@ -184,12 +184,17 @@ public final class NetlinkSocket implements Closeable {
     public Optional<BatchResult.Failure> attempt(String operation, List<NetlinkMessage> messages)
             throws NetlinkException {
         int last = messages.size() - 2; // only kernels from 6.10 on acknowledge the end of the batch
+        return locked(operation, () -> transact(operation, acknowledging(messages, last), last));
+    }
+
+    /** Returns the messages as requests, of which only the one at this index asks for an acknowledgement. */
+    private static List<NetlinkMessage> acknowledging(List<NetlinkMessage> messages, int index) {
         List<NetlinkMessage> asked = new ArrayList<>(messages.size());
         for (int i = 0; i < messages.size(); i++) {
             int flags = (messages.get(i).flags() & ~NLM_F_ACK) | NLM_F_REQUEST;
-            asked.add(messages.get(i).withFlags(i == last ? flags | NLM_F_ACK : flags));
+            asked.add(messages.get(i).withFlags(i == index ? flags | NLM_F_ACK : flags));
         }
-        return locked(operation, () -> transact(operation, asked, last));
+        return asked;
     }
 
     private Optional<BatchResult.Failure> transact(String operation, List<NetlinkMessage> messages, int last)
@@ -265,11 +270,7 @@ public final class NetlinkSocket implements Closeable {
     private void runChunk(
             String operation, List<NetlinkMessage> requests, int from, int to, List<BatchResult.Failure> failures)
             throws NetlinkException {
-        List<NetlinkMessage> chunk = new ArrayList<>(to - from);
-        for (int i = from; i < to; i++) {
-            int flags = (requests.get(i).flags() & ~NLM_F_ACK) | NLM_F_REQUEST;
-            chunk.add(requests.get(i).withFlags(i == to - 1 ? flags | NLM_F_ACK : flags));
-        }
+        List<NetlinkMessage> chunk = acknowledging(requests.subList(from, to), to - from - 1);
         int first = stream.send(operation, chunk);
         long deadline = stream.deadline();
         boolean done = false;

@@ -22,10 +22,7 @@ final class ReceiveSlots {
     ReceiveSlots(int count) {
         messages = new MessageVector(count, count, SOCKADDR_BYTES, 0);
         data = NativeMemory.ofNativeOrder(count * DATA_BYTES);
-        for (int i = 0; i < count; i++) {
-            messages.vector(i, data.address() + (long) i * DATA_BYTES, DATA_BYTES);
-            messages.compose(i, i, 1);
-        }
+        messages.receiveInto(data, DATA_BYTES);
     }
 
     int count() {

@@ -1,5 +1,9 @@
 package io.fastdp.netlink;
 
+import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
+import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
+import static io.fastdp.netlink.MessageFlags.NLM_F_REPLACE;
+
 import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -7,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Sends the get, dump and change requests that the kernel's tables (links, routes, security associations) have in
@@ -26,25 +31,31 @@ public final class TableSocket implements Closeable {
 
     /** A query and the decoder for its answers of {@code replyType}; the decoder returns empty for those to ignore. */
     public record Query<T>(String operation, int type, int replyType, Function<ByteBuffer, Optional<T>> decoder) {
-        private List<T> decode(List<NetlinkMessage> messages) throws NetlinkException {
-            List<T> decoded = new ArrayList<>(messages.size());
-            try {
-                for (NetlinkMessage message : messages) {
-                    if (message.type() == replyType) {
-                        decoder.apply(message.payload()).ifPresent(decoded::add);
-                    }
-                }
-            } catch (MalformedMessageException e) {
-                throw new NetlinkException(operation, Errno.EPROTO, e);
+        private NetlinkMessage request(AttributeWriter body) {
+            return NetlinkMessage.request(type, 0, body);
+        }
+
+        private void decode(NetlinkMessage message, Consumer<T> objects) {
+            if (message.type() == replyType) {
+                decoder.apply(message.payload()).ifPresent(objects);
             }
-            return decoded;
+        }
+
+        private List<T> ask(NetlinkCalls.Call<List<NetlinkMessage>> exchange, Errno... absent) throws NetlinkException {
+            List<NetlinkMessage> replies =
+                    NetlinkCalls.ifPresent(exchange, absent).orElse(List.of());
+            return NetlinkCalls.decoding(operation, () -> {
+                List<T> decoded = new ArrayList<>(replies.size());
+                Consumer<T> add = decoded::add;
+                replies.forEach(reply -> decode(reply, add));
+                return decoded;
+            });
         }
     }
 
-    /** All objects of a kind. */
-    public <T> List<T> dump(Query<T> query, AttributeWriter body) throws NetlinkException {
-        return query.decode(
-                socket.dump(query.operation(), NetlinkMessage.request(query.type(), 0, body.toByteBuffer())));
+    /** All objects of a kind; none if the kernel answers with one of the given errors. */
+    public <T> List<T> dump(Query<T> query, AttributeWriter body, Errno... absent) throws NetlinkException {
+        return query.ask(() -> socket.dump(query.operation(), query.request(body)), absent);
     }
 
     /**
@@ -53,50 +64,56 @@ public final class TableSocket implements Closeable {
      * @param objects gets each as it arrives, and must not use this socket
      */
     public <T> void forEach(Query<T> query, AttributeWriter body, Consumer<T> objects) throws NetlinkException {
-        socket.stream(query.operation(), NetlinkMessage.request(query.type(), 0, body.toByteBuffer()), message -> {
-            if (message.type() == query.replyType()) {
-                query.decoder().apply(message.payload()).ifPresent(objects);
-            }
-        });
+        socket.stream(query.operation(), query.request(body), message -> query.decode(message, objects));
     }
 
-    /** One object, if the kernel answers with any. */
-    public <T> Optional<T> get(Query<T> query, AttributeWriter body) throws NetlinkException {
-        return query
-                .decode(socket.query(query.operation(), NetlinkMessage.request(query.type(), 0, body.toByteBuffer())))
-                .stream()
+    /** One object; empty if the kernel answers with none, or with one of the given errors. */
+    public <T> Optional<T> get(Query<T> query, AttributeWriter body, Errno... absent) throws NetlinkException {
+        return query.ask(() -> socket.query(query.operation(), query.request(body)), absent).stream()
                 .findFirst();
     }
 
     /** Makes a change. */
     public void execute(String operation, int type, int flags, AttributeWriter body) throws NetlinkException {
-        socket.request(operation, NetlinkMessage.request(type, flags, body.toByteBuffer()));
+        socket.request(operation, NetlinkMessage.request(type, flags, body));
     }
 
-    /** As {@link #execute}, where one error number means that nothing was to be done. */
-    public boolean executeUnless(Errno done, String operation, int type, int flags, AttributeWriter body)
+    /** Creates an object; EEXIST if it exists. */
+    public void create(String operation, int type, AttributeWriter body) throws NetlinkException {
+        execute(operation, type, NLM_F_CREATE | NLM_F_EXCL, body);
+    }
+
+    /** Creates an object; returns false if it exists. */
+    public boolean add(String operation, int type, AttributeWriter body) throws NetlinkException {
+        return NetlinkCalls.attempt(() -> create(operation, type, body), Errno.EEXIST);
+    }
+
+    /** Creates an object, or replaces the existing one. */
+    public void replace(String operation, int type, AttributeWriter body) throws NetlinkException {
+        execute(operation, type, NLM_F_CREATE | NLM_F_REPLACE, body);
+    }
+
+    /** Deletes an object; returns false if the kernel answers with the error that says that there is none. */
+    public boolean delete(String operation, int type, AttributeWriter body, Errno absent) throws NetlinkException {
+        return NetlinkCalls.attempt(() -> execute(operation, type, 0, body), absent);
+    }
+
+    /** Like {@link #replace} for many objects. Tries all, and throws the first failure with the others suppressed. */
+    public void replaceAll(String operation, int type, Stream<AttributeWriter> bodies) throws NetlinkException {
+        batch(operation, type, NLM_F_CREATE | NLM_F_REPLACE, bodies).orThrow();
+    }
+
+    /** Like {@link #delete} for many objects. Tries all, and throws the first failure with the others suppressed. */
+    public void deleteAll(String operation, int type, Stream<AttributeWriter> bodies, Errno... absent)
             throws NetlinkException {
-        return NetlinkCalls.attempt(() -> execute(operation, type, flags, body), done);
+        batch(operation, type, 0, bodies).orThrow(absent);
     }
 
-    /** Tries all; throws the first failure with the others suppressed, without those that mean nothing was to be done. */
-    public void batch(String operation, List<NetlinkMessage> requests, Errno... done) throws NetlinkException {
-        BatchResult result = socket.batch(operation, requests);
-        NetlinkException first = null;
-        for (BatchResult.Failure failure : result.failures()) {
-            NetlinkException error = failure.error();
-            if (error.is(done)) {
-                continue;
-            }
-            if (first == null) {
-                first = error;
-            } else {
-                first.addSuppressed(error);
-            }
-        }
-        if (first != null) {
-            throw first;
-        }
+    private BatchResult batch(String operation, int type, int flags, Stream<AttributeWriter> bodies)
+            throws NetlinkException {
+        return socket.batch(
+                operation,
+                bodies.map(body -> NetlinkMessage.request(type, flags, body)).toList());
     }
 
     @Override

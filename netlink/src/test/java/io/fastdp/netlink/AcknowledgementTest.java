@@ -28,7 +28,6 @@ class AcknowledgementTest {
         NetlinkException failure = of(2, 0x300, payload).failure("create bridge weave");
 
         assertThat(failure.errno()).isEqualTo(Errno.EINVAL);
-        assertThat(failure.extendedAck().orElseThrow().offset()).hasValue(24);
         assertThat(failure)
                 .hasMessage("create bridge weave: EINVAL (invalid argument): Attribute failed policy validation"
                         + " (attribute at offset 24)");
@@ -40,7 +39,7 @@ class AcknowledgementTest {
 
         NetlinkException failure = of(2, 0x200, payload).failure("create link");
 
-        assertThat(failure.extendedAck().orElseThrow().message()).hasValue("Unknown device type");
+        assertThat(failure).hasMessageEndingWith(": Unknown device type");
     }
 
     @Test

@@ -263,8 +263,7 @@ class NetlinkSocketTest {
                 "add numbers",
                 IntStream.rangeClosed(1, 1000).mapToObj(CountingKernel::add).toList());
 
-        assertThat(result.isComplete()).isTrue();
-        assertThat(result.size()).isEqualTo(1000);
+        assertThat(result.failures()).isEmpty();
         assertThat(kernel.numbers).hasSize(1000);
         assertThat(sentLengths).containsOnly(200 * 20).hasSize(5);
     }
@@ -276,8 +275,8 @@ class NetlinkSocketTest {
         NetlinkMessage message = NetlinkMessage.request(CountingKernel.ADD, 0, large);
 
         assertThat(socket.batch("add", List.of(message, message, message, message, message))
-                        .isComplete())
-                .isTrue();
+                        .failures())
+                .isEmpty();
         assertThat(sentLengths)
                 .hasSize(3)
                 .allSatisfy(length -> assertThat(length).isLessThan(131_073));
@@ -310,7 +309,7 @@ class NetlinkSocketTest {
 
     @Test
     void emptyBatchSendsNothing() throws NetlinkException {
-        assertThat(socket.batch("add nothing", List.of()).isComplete()).isTrue();
+        assertThat(socket.batch("add nothing", List.of()).failures()).isEmpty();
         assertThat(sentLengths).isEmpty();
     }
 

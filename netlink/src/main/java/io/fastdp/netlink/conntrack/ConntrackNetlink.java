@@ -10,7 +10,6 @@ import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkSocket;
 import java.io.Closeable;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,8 +39,7 @@ public final class ConntrackNetlink implements Closeable {
      * @throws NetlinkException also if some are missing; EINVAL if the kernel cannot list connections
      */
     public void forEach(ConnectionFilter filter, Consumer<TrackedConnection> connections) throws NetlinkException {
-        NetlinkMessage request = NetlinkMessage.request(
-                ConntrackCodec.GET, 0, ConntrackCodec.request(filter).toByteBuffer());
+        NetlinkMessage request = NetlinkMessage.request(ConntrackCodec.GET, 0, ConntrackCodec.request(filter));
         socket.stream("list tracked connections", request, message -> {
             if (message.type() == ConntrackCodec.NEW) {
                 TrackedConnection connection = ConntrackCodec.read(message.payload());
@@ -67,7 +65,7 @@ public final class ConntrackNetlink implements Closeable {
     }
 
     private void streamTcp(String operation, AttributeWriter body, Consumer<TcpEntry> entries) throws NetlinkException {
-        socket.stream(operation, NetlinkMessage.request(ConntrackCodec.GET, 0, body.toByteBuffer()), message -> {
+        socket.stream(operation, NetlinkMessage.request(ConntrackCodec.GET, 0, body), message -> {
             if (message.type() == ConntrackCodec.NEW) {
                 ConntrackCodec.readTcp(message.payload()).ifPresent(entries);
             }
@@ -77,18 +75,15 @@ public final class ConntrackNetlink implements Closeable {
     /** Reads the drop counters, which many kernels do not list in {@code /proc}. */
     public ConntrackDrops drops() throws NetlinkException {
         String operation = "read the statistics of conntrack";
-        List<NetlinkMessage> replies = socket.dump(
-                operation,
-                NetlinkMessage.request(
-                        ConntrackDrops.GET, 0, NetfilterMessage.body(0, 0).toByteBuffer()));
+        List<NetlinkMessage> replies =
+                socket.dump(operation, NetlinkMessage.request(ConntrackDrops.GET, 0, NetfilterMessage.body(0, 0)));
         return NetlinkCalls.decoding(operation, () -> ConntrackDrops.read(replies));
     }
 
     /** Looks up the connection in the default zone that has this tuple in either direction. It walks no table. */
     public Optional<TrackedConnection> find(ConnectionTuple tuple) throws NetlinkException {
         String operation = "look up " + tuple;
-        NetlinkMessage request = NetlinkMessage.request(
-                ConntrackCodec.GET, 0, ConntrackCodec.name(tuple).toByteBuffer());
+        NetlinkMessage request = NetlinkMessage.request(ConntrackCodec.GET, 0, ConntrackCodec.name(tuple));
         List<NetlinkMessage> answers = NetlinkCalls.ifPresent(() -> socket.query(operation, request), Errno.ENOENT)
                 .orElse(List.of());
         return NetlinkCalls.decoding(
@@ -106,7 +101,7 @@ public final class ConntrackNetlink implements Closeable {
     }
 
     private void change(String operation, AttributeWriter body) throws NetlinkException {
-        NetlinkMessage request = NetlinkMessage.request(ConntrackCodec.NEW, 0, body.toByteBuffer());
+        NetlinkMessage request = NetlinkMessage.request(ConntrackCodec.NEW, 0, body);
         NetlinkCalls.attempt(() -> socket.request(operation, request), Errno.ENOENT);
     }
 
@@ -116,8 +111,7 @@ public final class ConntrackNetlink implements Closeable {
      * @return false if it is gone already
      */
     public boolean delete(TrackedConnection connection) throws NetlinkException {
-        ByteBuffer name = ConntrackCodec.name(connection).toByteBuffer();
-        NetlinkMessage request = NetlinkMessage.request(ConntrackCodec.DELETE, 0, name);
+        NetlinkMessage request = NetlinkMessage.request(ConntrackCodec.DELETE, 0, ConntrackCodec.name(connection));
         return NetlinkCalls.attempt(() -> socket.request("delete " + connection, request), Errno.ENOENT);
     }
 

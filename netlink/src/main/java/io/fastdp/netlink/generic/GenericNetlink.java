@@ -127,7 +127,7 @@ public final class GenericNetlink implements Closeable {
      */
     public BatchResult batch(String operation, List<GenericRequest> requests) throws NetlinkException {
         if (requests.isEmpty()) {
-            return new BatchResult(0, List.of());
+            return new BatchResult(List.of());
         }
         String name = requests.get(0).family();
         int id = family(name).id();

@@ -79,7 +79,7 @@ public final class PacketLog implements Closeable {
                     kernel,
                     NetlinkProtocol.NETFILTER,
                     bufferBytes,
-                    List.of(NetlinkMessage.request(LogCodec.CONFIG, 0, bind.toByteBuffer()))));
+                    List.of(NetlinkMessage.request(LogCodec.CONFIG, 0, bind))));
         } catch (NetlinkException e) {
             throw e.is(Errno.EPERM) ? new NetlinkException(operation, Errno.EBUSY, e) : e;
         }

@@ -5,7 +5,6 @@ import io.fastdp.netlink.NetfilterMessage;
 /** The nftables constants of {@code linux/netfilter/nfnetlink.h} and {@code nf_tables.h}, under their C names. */
 final class Nft {
     static final int NFPROTO_UNSPEC = 0;
-    static final int NFPROTO_IPV4 = 2;
     static final int NFNL_SUBSYS_NFTABLES = 10;
     static final int NFNLGRP_NFTABLES = 7;
     static final int NFNLGRP_NFTRACE = 9;

@@ -20,6 +20,11 @@ final class NftCodec {
         return NetfilterMessage.body(family, 0);
     }
 
+    /** A request that reads. */
+    static NetlinkMessage request(int message, AttributeWriter body) {
+        return NetlinkMessage.request(Nft.type(message), 0, body);
+    }
+
     /** A transaction that is refused if the tables have another generation; 0 accepts any. */
     static List<NetlinkMessage> transaction(List<NetlinkMessage> changes, int generation) {
         AttributeWriter begin = NetfilterMessage.body(Nft.NFPROTO_UNSPEC, Nft.NFNL_SUBSYS_NFTABLES);
@@ -27,13 +32,10 @@ final class NftCodec {
             begin.be32(Nft.NFNL_BATCH_GENID, generation);
         }
         List<NetlinkMessage> all = new ArrayList<>(changes.size() + 2);
-        all.add(NetlinkMessage.request(Nft.NFNL_MSG_BATCH_BEGIN, 0, begin.toByteBuffer()));
+        all.add(NetlinkMessage.request(Nft.NFNL_MSG_BATCH_BEGIN, 0, begin));
         all.addAll(changes);
         all.add(NetlinkMessage.request(
-                Nft.NFNL_MSG_BATCH_END,
-                0,
-                NetfilterMessage.body(Nft.NFPROTO_UNSPEC, Nft.NFNL_SUBSYS_NFTABLES)
-                        .toByteBuffer()));
+                Nft.NFNL_MSG_BATCH_END, 0, NetfilterMessage.body(Nft.NFPROTO_UNSPEC, Nft.NFNL_SUBSYS_NFTABLES)));
         return all;
     }
 
@@ -55,12 +57,7 @@ final class NftCodec {
                 case Nft.NFTA_RULE_CHAIN -> chain = from.string();
                 case Nft.NFTA_RULE_HANDLE -> handle = from.be64();
                 case Nft.NFTA_RULE_USERDATA -> comment = readComment(from.buffer());
-                case Nft.NFTA_RULE_EXPRESSIONS -> {
-                    AttributeReader list = from.nested();
-                    while (list.next()) {
-                        expressions.add(NftExpression.read(list.nested()));
-                    }
-                }
+                case Nft.NFTA_RULE_EXPRESSIONS -> expressions.addAll(NftExpression.readAll(from.nested()));
                 default -> {
                     // position
                 }

@@ -8,6 +8,8 @@ import java.net.UnknownHostException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -380,7 +382,16 @@ public record NftExpression(String name, ByteBuffer attributes) {
         to.string(Nft.NFTA_EXPR_NAME, name).nestFlagged(Nft.NFTA_EXPR_DATA, data -> data.putBytes(attributes()));
     }
 
-    static NftExpression read(AttributeReader from) {
+    /** Reads the content of {@code NFTA_RULE_EXPRESSIONS}. */
+    static List<NftExpression> readAll(AttributeReader list) {
+        List<NftExpression> expressions = new ArrayList<>();
+        while (list.next()) {
+            expressions.add(read(list.nested()));
+        }
+        return expressions;
+    }
+
+    private static NftExpression read(AttributeReader from) {
         String name = "";
         ByteBuffer attributes = ByteBuffer.allocate(0);
         while (from.next()) {

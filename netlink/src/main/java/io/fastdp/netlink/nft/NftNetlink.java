@@ -1,5 +1,7 @@
 package io.fastdp.netlink.nft;
 
+import static io.fastdp.netlink.nft.NftCodec.request;
+
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.BatchResult;
 import io.fastdp.netlink.Errno;
@@ -55,9 +57,8 @@ public final class NftNetlink implements Closeable {
      */
     public int generation() throws NetlinkException {
         String operation = "ask for the generation of nftables";
-        List<NetlinkMessage> replies = socket.query(
-                operation,
-                get(Nft.NFT_MSG_GETGEN, NftCodec.ofFamily(Nft.NFPROTO_UNSPEC).toByteBuffer()));
+        List<NetlinkMessage> replies =
+                socket.query(operation, request(Nft.NFT_MSG_GETGEN, NftCodec.ofFamily(Nft.NFPROTO_UNSPEC)));
         try {
             for (NetlinkMessage reply : replies) {
                 if (reply.type() == Nft.type(Nft.NFT_MSG_NEWGEN)) {
@@ -163,7 +164,7 @@ public final class NftNetlink implements Closeable {
                 .string(Nft.NFTA_CHAIN_TABLE, table.name())
                 .string(Nft.NFTA_CHAIN_NAME, name);
         List<NetlinkMessage> replies = NetlinkCalls.ifPresent(
-                        () -> socket.query(operation, get(Nft.NFT_MSG_GETCHAIN, query.toByteBuffer())), Errno.ENOENT)
+                        () -> socket.query(operation, request(Nft.NFT_MSG_GETCHAIN, query)), Errno.ENOENT)
                 .orElse(List.of());
         return NetlinkCalls.decoding(
                 operation,
@@ -225,7 +226,7 @@ public final class NftNetlink implements Closeable {
         NetlinkCalls.attempt(
                 () -> socket.stream(
                         operation,
-                        get(Nft.NFT_MSG_GETRULE, ofTable.toByteBuffer()),
+                        request(Nft.NFT_MSG_GETRULE, ofTable),
                         reply -> NftCodec.readWholeRule(table.name(), reply.payload())
                                 .ifPresent(rules)),
                 Errno.ENOENT);
@@ -271,7 +272,7 @@ public final class NftNetlink implements Closeable {
         NetlinkCalls.attempt(
                 () -> socket.stream(
                         "list set " + set.name() + " of table " + table,
-                        get(Nft.NFT_MSG_GETSETELEM, ofSet.toByteBuffer()),
+                        request(Nft.NFT_MSG_GETSETELEM, ofSet),
                         reply -> ElementCodec.forEach(
                                 reply.payload(), each -> elements.accept(ElementCodec.readCounted(each)))),
                 Errno.ENOENT,
@@ -285,7 +286,7 @@ public final class NftNetlink implements Closeable {
         return NetlinkCalls.ifPresent(
                 () -> socket.query(
                         "look up an element of set " + set.name() + " of table " + table,
-                        get(Nft.NFT_MSG_GETSETELEM, question.toByteBuffer())),
+                        request(Nft.NFT_MSG_GETSETELEM, question)),
                 Errno.ENOENT);
     }
 
@@ -318,12 +319,8 @@ public final class NftNetlink implements Closeable {
 
     /** Returns no messages if there is no such table or set. */
     private List<NetlinkMessage> dump(String operation, int message, AttributeWriter of) throws NetlinkException {
-        return NetlinkCalls.ifPresent(() -> socket.dump(operation, get(message, of.toByteBuffer())), Errno.ENOENT)
+        return NetlinkCalls.ifPresent(() -> socket.dump(operation, request(message, of)), Errno.ENOENT)
                 .orElse(List.of());
-    }
-
-    private static NetlinkMessage get(int message, ByteBuffer content) {
-        return NetlinkMessage.request(Nft.type(message), 0, content);
     }
 
     @Override

@@ -63,8 +63,6 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
         private static final int RTN_LOCAL = 2; // linux/rtnetlink.h
         /** Bits of NF_CT_STATE_BIT, linux/netfilter/nf_conntrack_common.h. */
-        private static final int INVALID = 1;
-
         private static final int ESTABLISHED_OR_RELATED = 2 | 4;
 
         private static final int NEW = 8;
@@ -223,11 +221,6 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
         private Builder state(int bits, boolean is) {
             return add(NftSequences.inState(bits, is));
-        }
-
-        /** Matches packets that conntrack considers invalid, or all others. */
-        public Builder invalid(boolean is) {
-            return state(INVALID, is);
         }
 
         /** Matches packets in which a field has this value, or those in which it does not. */

@@ -4,8 +4,6 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,10 +125,7 @@ final class NftSequences {
 
     /** A number in the host's byte order. */
     static byte[] host(int value) {
-        return ByteBuffer.allocate(Integer.BYTES)
-                .order(ByteOrder.nativeOrder())
-                .putInt(value)
-                .array();
+        return FieldValue.u32(value).octets();
     }
 
     /** The address and port to which these expressions translate the destination, if both are constants. */

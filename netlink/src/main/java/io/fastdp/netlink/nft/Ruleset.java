@@ -26,9 +26,7 @@ import java.util.Set;
  * @param chains the chains with their rules, keyed by table and then by chain name
  */
 public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
-    /** {@code NFTA_RULE_HANDLE} and {@code NFTA_HOOK_*} of linux/netfilter/nf_tables.h. */
-    private static final int HANDLE = 3;
-
+    /** {@code NFTA_HOOK_DEVS} of linux/netfilter/nf_tables.h. */
     private static final int HOOK_DEVICES = 4;
 
     public Ruleset {
@@ -61,12 +59,7 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
     public record Rule(long handle, ByteBuffer content) {
         /** Decodes the rule's expressions. */
         public List<NftExpression> expressions() {
-            List<NftExpression> expressions = new ArrayList<>();
-            AttributeReader list = AttributeReader.of(content);
-            while (list.next()) {
-                expressions.add(NftExpression.read(list.nested()));
-            }
-            return expressions;
+            return NftExpression.readAll(AttributeReader.of(content));
         }
 
         /** How many packets the rule has matched; empty if it has no counter. */
@@ -92,14 +85,15 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
      */
     public static Ruleset read(NetlinkKernel kernel) throws NetlinkException {
         String operation = "list all rules of nftables";
+        AttributeWriter all = NftCodec.ofFamily(Nft.NFPROTO_UNSPEC);
         try (NetlinkSocket socket = NetlinkSocket.open(kernel, NetlinkProtocol.NETFILTER)) {
             Map<TableName, Map<String, Chain>> chains = new HashMap<>();
-            for (NetlinkMessage reply : socket.dump(operation, request(Nft.NFT_MSG_GETCHAIN))) {
+            for (NetlinkMessage reply : socket.dump(operation, NftCodec.request(Nft.NFT_MSG_GETCHAIN, all))) {
                 chain(reply.payload())
                         .ifPresent(chain -> chains.computeIfAbsent(chain.table(), table -> new HashMap<>())
                                 .put(chain.name(), chain));
             }
-            for (NetlinkMessage reply : socket.dump(operation, request(Nft.NFT_MSG_GETRULE))) {
+            for (NetlinkMessage reply : socket.dump(operation, NftCodec.request(Nft.NFT_MSG_GETRULE, all))) {
                 rule(reply.payload(), chains);
             }
             return new Ruleset(chains);
@@ -113,23 +107,18 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
         }
     }
 
-    private static NetlinkMessage request(int message) {
-        AttributeWriter all = NftCodec.ofFamily(Nft.NFPROTO_UNSPEC);
-        return NetlinkMessage.request(Nft.type(message), 0, all.toByteBuffer());
-    }
-
     private static Optional<Chain> chain(ByteBuffer payload) {
         AttributeReader from = NetfilterMessage.attributes(payload);
         String table = "";
         String name = "";
-        Optional<Entry> entry = Optional.empty();
+        AttributeReader hook = null;
         boolean drops = false;
         boolean isNat = false;
         while (from.next()) {
             switch (from.type()) {
                 case Nft.NFTA_CHAIN_TABLE -> table = from.string();
                 case Nft.NFTA_CHAIN_NAME -> name = from.string();
-                case Nft.NFTA_CHAIN_HOOK -> entry = Optional.of(entry(from.nested()));
+                case Nft.NFTA_CHAIN_HOOK -> hook = from.nested();
                 case Nft.NFTA_CHAIN_TYPE -> isNat = from.string().equals("nat");
                 case Nft.NFTA_CHAIN_POLICY -> drops = from.be32() == Nft.NF_DROP;
                 default -> {
@@ -137,16 +126,14 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
                 }
             }
         }
-        String inTable = table;
-        String called = name;
-        boolean translates = isNat;
-        boolean policy = drops;
-        Optional<Entry> whole = entry.map(at -> new Entry(at.hook(), at.priority(), translates, policy, at.devices()));
-        return NftFamily.of(NetfilterMessage.family(payload))
-                .map(family -> new Chain(new TableName(family, inTable), called, whole, new ArrayList<>()));
+        Optional<Entry> entry = hook == null ? Optional.empty() : Optional.of(entry(hook, isNat, drops));
+        Optional<NftFamily> family = NftFamily.of(NetfilterMessage.family(payload));
+        return family.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Chain(new TableName(family.get(), table), name, entry, new ArrayList<>()));
     }
 
-    private static Entry entry(AttributeReader from) {
+    private static Entry entry(AttributeReader from, boolean isNat, boolean drops) {
         int hook = 0;
         int priority = 0;
         List<String> devices = new ArrayList<>();
@@ -167,7 +154,7 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
             }
         }
         return new Entry(
-                hook, priority, false, false, devices.stream().distinct().toList());
+                hook, priority, isNat, drops, devices.stream().distinct().toList());
     }
 
     private static void rule(ByteBuffer payload, Map<TableName, Map<String, Chain>> chains) {
@@ -180,7 +167,7 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
             switch (from.type()) {
                 case Nft.NFTA_RULE_TABLE -> table = from.string();
                 case Nft.NFTA_RULE_CHAIN -> chain = from.string();
-                case HANDLE -> handle = from.be64();
+                case Nft.NFTA_RULE_HANDLE -> handle = from.be64();
                 case Nft.NFTA_RULE_EXPRESSIONS -> content = from.buffer();
                 default -> {
                     // comments

@@ -1,8 +1,6 @@
 package io.fastdp.netlink.nft;
 
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
 
@@ -75,12 +73,7 @@ final class SetKeyCodec {
     }
 
     private static byte[] number(int type, int value) {
-        return item(
-                type,
-                ByteBuffer.allocate(Integer.BYTES)
-                        .order(ByteOrder.nativeOrder())
-                        .putInt(value)
-                        .array());
+        return item(type, FieldValue.u32(value).octets());
     }
 
     private static byte[] item(int type, byte[] value) {

@@ -12,8 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -46,11 +44,7 @@ public final class TableChanges {
      * refuse it, and so do all kernels if the table exists but was added in another way.
      */
     public NftChange addOwnedTable() {
-        return change(
-                "add owned",
-                Nft.NFT_MSG_NEWTABLE,
-                to -> to.string(Nft.NFTA_TABLE_NAME, table.name())
-                        .be32(Nft.NFTA_TABLE_FLAGS, Nft.NFT_TABLE_F_OWNER | Nft.NFT_TABLE_F_PERSIST));
+        return addTable("add owned", Nft.NFT_TABLE_F_OWNER | Nft.NFT_TABLE_F_PERSIST);
     }
 
     /**
@@ -58,10 +52,14 @@ public final class TableChanges {
      * Kernels before Linux 5.13 refuse it, and so do all kernels if the table exists but was added in another way.
      */
     public NftChange addTemporaryTable() {
+        return addTable("add temporary", Nft.NFT_TABLE_F_OWNER);
+    }
+
+    private NftChange addTable(String what, int flags) {
         return change(
-                "add temporary",
+                what,
                 Nft.NFT_MSG_NEWTABLE,
-                to -> to.string(Nft.NFTA_TABLE_NAME, table.name()).be32(Nft.NFTA_TABLE_FLAGS, Nft.NFT_TABLE_F_OWNER));
+                to -> to.string(Nft.NFTA_TABLE_NAME, table.name()).be32(Nft.NFTA_TABLE_FLAGS, flags));
     }
 
     /** Recreates the table empty, whether it exists or not. */
@@ -228,12 +226,8 @@ public final class TableChanges {
      *
      * @param timeout how long an element stays after the last packet that renewed it
      * @param size the largest number of elements
+     * @param key the raw header fields, if the key consists of such, as with {@link #addSetOfFields}
      */
-    public NftChange addExpiringSet(NftSet set, Duration timeout, int size) {
-        return addExpiringSet(set, timeout, size, new PacketField[0]);
-    }
-
-    /** Adds an expiring set whose key consists of raw header fields, as with {@link #addSetOfFields}. */
     public NftChange addExpiringSet(NftSet set, Duration timeout, int size, PacketField... key) {
         return addSet(set, Nft.NFT_SET_TIMEOUT | Nft.NFT_SET_EVAL, to -> {
             to.be64(Nft.NFTA_SET_TIMEOUT, timeout.toMillis())
@@ -288,39 +282,23 @@ public final class TableChanges {
 
     /** Adds elements; an existing one with another verdict is an error. */
     public NftChange addElements(NftSet set, Collection<NftElement> elements) {
-        return elements(
-                "add", Nft.NFT_MSG_NEWSETELEM, set, elements, (each, to) -> ElementCodec.write(set, each, true, to));
-    }
-
-    /** Adds elements to a map of counters. Each key maps to the name of an existing counter. */
-    public NftChange addCounterElements(NftSet map, Map<FieldValue, String> counters) {
-        return addElements(
-                map,
-                counters.entrySet().stream()
-                        .map(each -> NftElement.of(each.getKey()).toCounter(each.getValue()))
-                        .toList());
+        return elements("add", Nft.NFT_MSG_NEWSETELEM, set, elements);
     }
 
     /** Deletes elements; their verdicts, values and counters are ignored. */
     public NftChange deleteElements(NftSet set, Collection<NftElement> elements) {
-        return elements(
-                "delete",
-                Nft.NFT_MSG_DELSETELEM,
-                set,
-                elements,
-                (each, to) -> ElementCodec.write(set, each, false, to));
+        return elements("delete", Nft.NFT_MSG_DELSETELEM, set, elements);
     }
 
-    private <E> NftChange elements(
-            String what, int message, NftSet set, Collection<E> elements, BiConsumer<E, AttributeWriter> encoder) {
+    private NftChange elements(String what, int message, NftSet set, Collection<NftElement> elements) {
         List<NetlinkMessage> messages = new ArrayList<>();
-        Iterator<E> rest = elements.iterator();
+        Iterator<NftElement> rest = elements.iterator();
         while (rest.hasNext()) {
             messages.add(message(
                     message,
                     to -> ofSet(to, set.name()).nestFlagged(Nft.NFTA_SET_ELEM_LIST_ELEMENTS, list -> {
                         while (rest.hasNext() && list.length() < LIST_OCTETS) {
-                            encoder.accept(rest.next(), list);
+                            ElementCodec.write(set, rest.next(), message == Nft.NFT_MSG_NEWSETELEM, list);
                         }
                     })));
         }
@@ -366,7 +344,7 @@ public final class TableChanges {
     private NetlinkMessage message(int message, Consumer<AttributeWriter> content) {
         AttributeWriter writer = NetfilterMessage.body(table.family().number(), 0);
         content.accept(writer);
-        return NetlinkMessage.request(Nft.type(message), flags(message), writer.toByteBuffer());
+        return NetlinkMessage.request(Nft.type(message), flags(message), writer);
     }
 
     private static int flags(int message) {

@@ -1,7 +1,6 @@
 package io.fastdp.netlink.packet;
 
 import io.fastdp.netlink.MessageVector;
-import io.fastdp.netlink.NativeMemory;
 import java.nio.ByteBuffer;
 
 /**
@@ -9,7 +8,7 @@ import java.nio.ByteBuffer;
  * and sender, and its content is valid until the next call. Datagrams that the kernel coalesced (UDP GRO) are split
  * again. Not thread-safe.
  */
-public final class DatagramBatch {
+public final class DatagramBatch extends ReceiveBatch {
     private static final int SLOT_BYTES = 64 * 1024;
 
     /** {@code CMSG_SPACE(sizeof(int))}, with the segment size after the 16 bytes of {@code struct cmsghdr}. */
@@ -22,53 +21,25 @@ public final class DatagramBatch {
     /** More than the kernel coalesces: 64 until Linux 6.1, 128 since. */
     private static final int MAX_SEGMENTS = 256;
 
-    private final MessageVector messages;
-    private final NativeMemory memory;
-    private final int[] offsets;
-    private final int[] lengths;
     private final long[] highs;
     private final long[] lows;
     private final int[] ports;
-    private int count;
-    private long truncated;
 
     /** @param slots how many datagrams at most, if none are joined; each takes 64 KiB */
     public DatagramBatch(int slots) {
-        this.messages = new MessageVector(slots, slots, InetSocketName.BYTES, CONTROL_BYTES);
-        this.memory = NativeMemory.ofNetworkOrder(slots * SLOT_BYTES);
-        this.offsets = new int[slots * MAX_SEGMENTS];
-        this.lengths = new int[slots * MAX_SEGMENTS];
+        super(new MessageVector(slots, slots, InetSocketName.BYTES, CONTROL_BYTES), SLOT_BYTES, slots * MAX_SEGMENTS);
         this.highs = new long[slots * MAX_SEGMENTS];
         this.lows = new long[slots * MAX_SEGMENTS];
         this.ports = new int[slots * MAX_SEGMENTS];
-        for (int slot = 0; slot < slots; slot++) {
-            messages.vector(slot, memory.address() + (long) slot * SLOT_BYTES, SLOT_BYTES);
-            messages.compose(slot, slot, 1);
-        }
+        messages.receiveInto(memory, SLOT_BYTES);
     }
 
-    MessageVector messages() {
-        return messages;
-    }
-
-    /** Reads the results of the kernel in the first slots. */
-    void accept(int received) {
-        count = 0;
-        for (int slot = 0; slot < received; slot++) {
-            if (messages.truncated(slot)) {
-                truncated++;
-                continue;
-            }
-            int name = messages.nameOffset(slot);
-            split(
-                    slot,
-                    InetSocketName.high(messages.names(), name),
-                    InetSocketName.low(messages.names(), name),
-                    InetSocketName.port(messages.names(), name));
-        }
-    }
-
-    private void split(int slot, long high, long low, int port) {
+    @Override
+    void add(int slot) {
+        int name = messages.nameOffset(slot);
+        long high = InetSocketName.high(messages.names(), name);
+        long low = InetSocketName.low(messages.names(), name);
+        int port = InetSocketName.port(messages.names(), name);
         int left = messages.transferred(slot);
         int each = Math.max(joinedBytes(slot, left), 1);
         int at = slot * SLOT_BYTES;
@@ -95,23 +66,6 @@ public final class DatagramBatch {
         return joined ? controls.getInt(at + CONTROL_DATA) : whole;
     }
 
-    public int count() {
-        return count;
-    }
-
-    /** The memory with all datagrams, in network byte order; the receiver may also write to it. */
-    public NativeMemory memory() {
-        return memory;
-    }
-
-    public int offset(int datagram) {
-        return offsets[datagram];
-    }
-
-    public int length(int datagram) {
-        return lengths[datagram];
-    }
-
     /** The first half of the sender's address of either family, as {@link InetSocketName} has it. */
     public long high(int datagram) {
         return highs[datagram];
@@ -125,10 +79,5 @@ public final class DatagramBatch {
     /** The sender's UDP port. */
     public int port(int datagram) {
         return ports[datagram];
-    }
-
-    /** How many datagrams since the start were too long for a slot, and left out. */
-    public long truncated() {
-        return truncated;
     }
 }

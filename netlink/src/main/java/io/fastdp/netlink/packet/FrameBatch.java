@@ -1,7 +1,6 @@
 package io.fastdp.netlink.packet;
 
 import io.fastdp.netlink.MessageVector;
-import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -14,7 +13,7 @@ import java.util.zip.CRC32C;
  * except in {@linkplain #isLarge large} frames. Those still await segmentation offload (GSO), and a {@link FrameCutter}
  * splits them.
  */
-public final class FrameBatch {
+public final class FrameBatch extends ReceiveBatch {
     /** The largest that a kernel with default settings makes (64 KiB, {@code GSO_LEGACY_MAX_SIZE}), headers and a tag. */
     private static final int SLOT_BYTES = 66 * 1024;
 
@@ -35,24 +34,15 @@ public final class FrameBatch {
     private static final int UDP_CHECKSUM = 6;
     private static final int SCTP_CHECKSUM = 8;
 
-    private final MessageVector messages;
     private final VirtioHeader headers;
-    private final NativeMemory memory;
     private final InternetChecksum checksum = new InternetChecksum();
     private final int[] slots;
-    private final int[] offsets;
-    private final int[] lengths;
-    private int count;
-    private long truncated;
 
     /** @param slots how many frames at most, each taking 66 KiB */
     public FrameBatch(int slots) {
-        this.messages = new MessageVector(slots, 2 * slots, PacketSocket.SOCKADDR_LL_BYTES, CONTROL_BYTES);
+        super(new MessageVector(slots, 2 * slots, PacketSocket.SOCKADDR_LL_BYTES, CONTROL_BYTES), SLOT_BYTES, slots);
         this.headers = new VirtioHeader(slots);
-        this.memory = NativeMemory.ofNetworkOrder(slots * SLOT_BYTES);
         this.slots = new int[slots];
-        this.offsets = new int[slots];
-        this.lengths = new int[slots];
         for (int slot = 0; slot < slots; slot++) {
             messages.vector(2 * slot, headers.address(slot), VirtioHeader.BYTES);
             messages.vector(
@@ -61,31 +51,20 @@ public final class FrameBatch {
         }
     }
 
-    MessageVector messages() {
-        return messages;
-    }
-
     VirtioHeader headers() {
         return headers;
     }
 
-    /** Reads the results of the kernel in the first slots. */
-    void accept(int received) {
-        count = 0;
-        for (int slot = 0; slot < received; slot++) {
-            if (messages.truncated(slot)) {
-                truncated++;
-                continue;
-            }
-            slots[count] = slot;
-            offsets[count] = slot * SLOT_BYTES + HEADROOM;
-            lengths[count] = messages.transferred(slot) - VirtioHeader.BYTES;
-            if (headers.needsChecksum(slot) && !isLarge(count)) {
-                completeChecksum(slot, offsets[count], lengths[count]);
-            }
-            restoreTag(slot);
-            count++;
+    @Override
+    void add(int slot) {
+        slots[count] = slot;
+        offsets[count] = slot * SLOT_BYTES + HEADROOM;
+        lengths[count] = messages.transferred(slot) - VirtioHeader.BYTES;
+        if (headers.needsChecksum(slot) && !isLarge(count)) {
+            completeChecksum(slot, offsets[count], lengths[count]);
         }
+        restoreTag(slot);
+        count++;
     }
 
     /** The field holds the sum of the pseudo header already; SCTP's, which has another checksum, holds 0. */
@@ -127,24 +106,6 @@ public final class FrameBatch {
         lengths[count] += TAG_BYTES;
     }
 
-    public int count() {
-        return count;
-    }
-
-    /** The memory with all frames, in network byte order. */
-    public NativeMemory memory() {
-        return memory;
-    }
-
-    /** The offset of a frame, which begins with its destination address. */
-    public int offset(int frame) {
-        return offsets[frame];
-    }
-
-    public int length(int frame) {
-        return lengths[frame];
-    }
-
     /** The link by which a frame arrived. */
     public LinkIndex link(int frame) {
         return PacketSocket.link(messages, slots[frame]);
@@ -168,10 +129,5 @@ public final class FrameBatch {
     /** The offset to add to positions in the kernel's {@link VirtioHeader} of a frame. */
     int shift(int frame) {
         return slots[frame] * SLOT_BYTES + HEADROOM - offsets[frame];
-    }
-
-    /** How many frames since the start were too long for a slot, and left out. */
-    public long truncated() {
-        return truncated;
     }
 }

@@ -1,13 +1,11 @@
 package io.fastdp.netlink.packet;
 
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A packet socket that sends and receives Ethernet frames on one link ({@code packet(7)}, {@code linux/if_packet.h}).
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrameSocket extends PacketSocket {
     private static final int PACKET_ADD_MEMBERSHIP = 1;
-    private static final int PACKET_AUXDATA = 8;
     private static final int PACKET_VNET_HDR = 15;
     private static final int PACKET_MR_PROMISC = 1;
     private static final int MREQ_BYTES = 16;
@@ -27,7 +24,6 @@ public final class FrameSocket extends PacketSocket {
 
     private long refused;
     private long unsent;
-    private @Nullable Errno lastSendError;
 
     private FrameSocket(String name, int fd) {
         super(name, fd);
@@ -84,13 +80,9 @@ public final class FrameSocket extends PacketSocket {
             if (filter.isPresent()) {
                 socket.filter(filter.get());
             }
-            socket.bind(link);
+            socket.bind(ETH_P_ALL, link);
             return socket;
         });
-    }
-
-    private void bind(LinkIndex link) throws NetlinkException {
-        LibC.checked("bind " + name(), LibC.bind(fd(), linkAddress(ETH_P_ALL, link.value())));
     }
 
     private void receiveAll(LinkIndex link) throws NetlinkException {
@@ -107,7 +99,7 @@ public final class FrameSocket extends PacketSocket {
      *     link is up, unless the link was removed
      */
     public boolean receive(FrameBatch batch) throws NetlinkException {
-        int received = receive(batch.messages());
+        int received = receive(batch.messages);
         batch.accept(Math.max(received, 0));
         if (received == -EINVAL) {
             // The kernel cannot describe this kind of segmentation, and has dropped the frame.
@@ -130,7 +122,6 @@ public final class FrameSocket extends PacketSocket {
             int sent = send(queue.messages(), next, messages - next);
             if (sent < 0) {
                 unsent += queue.frames(next);
-                lastSendError = Errno.of(-sent);
             }
             for (int end = next + sent; next < end; next++) {
                 taken += queue.frames(next);
@@ -157,10 +148,5 @@ public final class FrameSocket extends PacketSocket {
     /** Frames since the start that the kernel did not take for sending. */
     public long unsent() {
         return unsent;
-    }
-
-    /** The error of the last of those. */
-    public @Nullable Errno lastSendError() {
-        return lastSendError;
     }
 }

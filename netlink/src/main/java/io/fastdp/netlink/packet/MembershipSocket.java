@@ -21,12 +21,6 @@ import java.util.Optional;
  * any link.
  */
 public final class MembershipSocket extends PacketSocket {
-    private static final int PACKET_STATISTICS = 6;
-    private static final int STATISTICS_BYTES = 8;
-    private static final int SLL_PROTOCOL = 2;
-    private static final int SLL_INDEX = 4;
-    private static final int SLL_TYPE = 10;
-    private static final int PACKET_OUTGOING = 4;
 
     /** A report can be as long as the largest MTU allows. */
     private static final int LARGEST_RECEIVED = 66 * 1024;
@@ -60,8 +54,7 @@ public final class MembershipSocket extends PacketSocket {
 
     private MembershipSocket(String name, int fd) {
         super(name, fd);
-        messages.vector(0, received.address(), LARGEST_RECEIVED);
-        messages.compose(0, 0, 1);
+        messages.receiveInto(received, LARGEST_RECEIVED);
     }
 
     /**
@@ -77,7 +70,7 @@ public final class MembershipSocket extends PacketSocket {
             socket.setReceiveBuffer(receiveBytes);
             socket.filter(controlTraffic());
             // Only a socket for all protocols sees what the host sends.
-            LibC.checked("bind " + name, LibC.bind(socket.fd(), linkAddress(ETH_P_ALL, link.value())));
+            socket.bind(ETH_P_ALL, link);
             return socket;
         });
     }
@@ -122,8 +115,7 @@ public final class MembershipSocket extends PacketSocket {
         }
         byte[] octets = new byte[Math.min(messages.transferred(0), LARGEST_RECEIVED)];
         received.bytes().get(0, octets);
-        boolean outgoing = messages.names().get(messages.nameOffset(0) + SLL_TYPE) == PACKET_OUTGOING;
-        return Optional.of(new Frame(outgoing, octets));
+        return Optional.of(new Frame(isOutgoing(messages, 0), octets));
     }
 
     /**
@@ -145,8 +137,6 @@ public final class MembershipSocket extends PacketSocket {
 
     /** Whether a frame has found the receive buffer full since the previous call. */
     public boolean hasOverrun() throws NetlinkException {
-        // Reading resets it: struct tpacket_stats { tp_packets, tp_drops }.
-        ByteBuffer statistics = get("read statistics", SOL_PACKET, PACKET_STATISTICS, STATISTICS_BYTES);
-        return statistics.getInt(Integer.BYTES) != 0;
+        return takeDrops() != 0;
     }
 }

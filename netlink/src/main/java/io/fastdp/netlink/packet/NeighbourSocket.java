@@ -82,8 +82,7 @@ public final class NeighbourSocket extends PacketSocket {
             if (isTap) {
                 socket.set("ignore outgoing frames", SOL_PACKET, PACKET_IGNORE_OUTGOING, 1);
             }
-            LibC.checked(
-                    "bind " + name, LibC.bind(socket.fd(), linkAddress(isTap ? ETH_P_ALL : protocol, link.value())));
+            socket.bind(isTap ? ETH_P_ALL : protocol, link);
             return socket;
         });
     }

@@ -28,8 +28,11 @@ public abstract sealed class PacketSocket implements Closeable
     static final int PACKET_IGNORE_OUTGOING = 23;
     static final int SOCKADDR_LL_BYTES = 20;
     static final int ETH_P_ALL = 3;
-    private static final int SLL_PROTOCOL = 2;
-    private static final int SLL_INDEX = 4;
+    static final int PACKET_AUXDATA = 8;
+    static final int SLL_PROTOCOL = 2;
+    static final int SLL_INDEX = 4;
+    private static final int SLL_TYPE = 10;
+    private static final int PACKET_OUTGOING = 4;
     private static final int SO_SNDTIMEO = 21;
     private static final int SO_ATTACH_FILTER = 26;
     private static final int SO_DETACH_FILTER = 27;
@@ -83,6 +86,11 @@ public abstract sealed class PacketSocket implements Closeable
         return new LinkIndex(ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? index : Integer.reverseBytes(index));
     }
 
+    /** Whether this host has sent a received message. */
+    static boolean isOutgoing(MessageVector messages, int message) {
+        return messages.names().get(messages.nameOffset(message) + SLL_TYPE) == PACKET_OUTGOING;
+    }
+
     /** Called once, when the descriptor is closed. */
     void release() {}
 
@@ -92,6 +100,11 @@ public abstract sealed class PacketSocket implements Closeable
 
     final String name() {
         return name;
+    }
+
+    /** Starts receiving the frames of a protocol on a link, or on all links for {@link LinkIndex#NONE}. */
+    final void bind(int protocol, LinkIndex link) throws NetlinkException {
+        LibC.checked("bind " + name, LibC.bind(fd, linkAddress(protocol, link.value())));
     }
 
     final void limitSendWait() throws NetlinkException {
@@ -189,10 +202,15 @@ public abstract sealed class PacketSocket implements Closeable
         }
     }
 
-    /** Returns the drops of a packet socket so far. Reading {@code struct tpacket_stats} resets the kernel's count. */
-    final long readDrops() throws NetlinkException {
+    /** Returns the drops of a packet socket since the last call: reading {@code struct tpacket_stats} resets them. */
+    final long takeDrops() throws NetlinkException {
         ByteBuffer statistics = get("read statistics", SOL_PACKET, PACKET_STATISTICS, STATISTICS_BYTES);
-        drops += Integer.toUnsignedLong(statistics.getInt(Integer.BYTES));
+        return Integer.toUnsignedLong(statistics.getInt(Integer.BYTES));
+    }
+
+    /** Returns the drops of a packet socket so far. */
+    final long readDrops() throws NetlinkException {
+        drops += takeDrops();
         return drops;
     }
 

@@ -17,10 +17,7 @@ import java.util.List;
  * fit into its buffer are counted and skipped.
  */
 public final class PacketTap extends PacketSocket {
-    private static final int PACKET_AUXDATA = 8;
     private static final int SO_TIMESTAMPNS = 35;
-    private static final int SLL_TYPE = 10;
-    private static final int PACKET_OUTGOING = 4;
 
     /** A timestamp (32 octets) and {@code struct tpacket_auxdata} (40), each with its header. */
     private static final int CONTROL_BYTES = 72;
@@ -55,10 +52,7 @@ public final class PacketTap extends PacketSocket {
         super(name, fd);
         this.snapLength = snapLength;
         this.memory = NativeMemory.ofNetworkOrder(SLOTS * snapLength);
-        for (int slot = 0; slot < SLOTS; slot++) {
-            messages.vector(slot, memory.address() + (long) slot * snapLength, snapLength);
-            messages.compose(slot, slot, 1);
-        }
+        messages.receiveInto(memory, snapLength);
     }
 
     /**
@@ -76,7 +70,7 @@ public final class PacketTap extends PacketSocket {
             tap.set("enable timestamps", LibC.SOL_SOCKET, SO_TIMESTAMPNS, 1);
             tap.set("enable VLAN tag reporting", SOL_PACKET, PACKET_AUXDATA, 1);
             tap.filter(filter);
-            LibC.checked("bind " + name, LibC.bind(tap.fd(), linkAddress(ETH_P_ALL, 0)));
+            tap.bind(ETH_P_ALL, LinkIndex.NONE);
             return tap;
         });
     }
@@ -86,7 +80,7 @@ public final class PacketTap extends PacketSocket {
         String name = "tap on link " + link;
         PacketTap tap = new PacketTap(name, descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW), 1);
         return NetlinkCalls.closingOnFailure(tap::close, () -> {
-            LibC.checked("bind " + name, LibC.bind(tap.fd(), linkAddress(0, link.value())));
+            tap.bind(0, link);
             return tap;
         });
     }
@@ -126,11 +120,7 @@ public final class PacketTap extends PacketSocket {
             at += Math.max(CONTROL_HEADER, ((int) control.getLong(at) + Long.BYTES - 1) & -Long.BYTES);
         }
         return new Packet(
-                link(messages, slot),
-                messages.names().get(messages.nameOffset(slot) + SLL_TYPE) == PACKET_OUTGOING,
-                time,
-                Math.max(length, octets.length),
-                octets);
+                link(messages, slot), isOutgoing(messages, slot), time, Math.max(length, octets.length), octets);
     }
 
     /** The kernel delivers the VLAN tag separately. */

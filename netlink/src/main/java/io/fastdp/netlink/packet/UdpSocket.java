@@ -146,7 +146,7 @@ public final class UdpSocket extends PacketSocket {
      * @return whether datagrams were received, so that there may be more
      */
     public boolean receive(DatagramBatch batch) throws NetlinkException {
-        int received = receive(batch.messages());
+        int received = receive(batch.messages);
         batch.accept(Math.max(received, 0));
         return checkReceived(received) > 0;
     }

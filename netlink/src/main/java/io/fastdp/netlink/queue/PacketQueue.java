@@ -75,7 +75,7 @@ public final class PacketQueue implements Closeable {
                             kernel,
                             NetlinkProtocol.NETFILTER,
                             capacity * MESSAGE_BYTES,
-                            List.of(NetlinkMessage.request(CONFIG, 0, bind.toByteBuffer()))),
+                            List.of(NetlinkMessage.request(CONFIG, 0, bind))),
                     number);
         } catch (NetlinkException e) {
             throw e.is(Errno.EPERM) ? new NetlinkException(operation, Errno.EBUSY, e) : e;
@@ -110,7 +110,7 @@ public final class PacketQueue implements Closeable {
     public void repeatUpTo(int id) throws NetlinkException {
         AttributeWriter verdict = NetfilterMessage.body(0, number)
                 .nest(NFQA_VERDICT_HDR, it -> it.putBe32(NF_REPEAT).putBe32(id));
-        subscription.send(NetlinkMessage.request(VERDICT_BATCH, 0, verdict.toByteBuffer()));
+        subscription.send(NetlinkMessage.request(VERDICT_BATCH, 0, verdict));
     }
 
     /** Frees the queue. The kernel drops the packets that wait in it. */

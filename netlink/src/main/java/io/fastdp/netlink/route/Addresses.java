@@ -1,13 +1,10 @@
 package io.fastdp.netlink.route;
 
-import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_DELADDR;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETADDR;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWADDR;
 
 import io.fastdp.netlink.Errno;
-import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import java.util.List;
@@ -54,8 +51,7 @@ public final class Addresses {
                 payload -> Optional.of(payload)
                         .filter(AddressCodec::isOfOtherNamespace)
                         .map(AddressCodec::read));
-        return NetlinkCalls.ifPresent(() -> socket.dump(query, AddressCodec.listIn(namespaceId)), Errno.EINVAL)
-                .orElse(List.of());
+        return socket.dump(query, AddressCodec.listIn(namespaceId), Errno.EINVAL);
     }
 
     /**
@@ -74,8 +70,7 @@ public final class Addresses {
 
     private boolean add(InterfaceAddress address, int flags) throws NetlinkException {
         String operation = "add address " + address.prefix() + " to link " + address.link();
-        return socket.executeUnless(
-                Errno.EEXIST, operation, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, AddressCodec.write(address, flags));
+        return socket.add(operation, RTM_NEWADDR, AddressCodec.write(address, flags));
     }
 
     /**
@@ -85,6 +80,6 @@ public final class Addresses {
      */
     public boolean delete(InterfaceAddress address) throws NetlinkException {
         String operation = "delete address " + address.prefix() + " of link " + address.link();
-        return socket.executeUnless(Errno.EADDRNOTAVAIL, operation, RTM_DELADDR, 0, AddressCodec.write(address));
+        return socket.delete(operation, RTM_DELADDR, AddressCodec.write(address), Errno.EADDRNOTAVAIL);
     }
 }

@@ -1,9 +1,7 @@
 package io.fastdp.netlink.route;
 
-import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -38,34 +36,23 @@ public enum BridgeOption {
     }
 
     static AttributeWriter writeNoLinkLocalLearning(LinkIndex bridge) {
-        byte[] option = ByteBuffer.allocate(8)
-                .order(ByteOrder.nativeOrder())
-                .putInt(NO_LINK_LOCAL_LEARNING)
-                .putInt(NO_LINK_LOCAL_LEARNING)
-                .array();
-        return request(bridge, data -> data.bytes(IFLA_BR_MULTI_BOOLOPT, option));
+        AttributeWriter option =
+                new AttributeWriter().putU32(NO_LINK_LOCAL_LEARNING).putU32(NO_LINK_LOCAL_LEARNING);
+        return request(bridge, data -> data.bytes(IFLA_BR_MULTI_BOOLOPT, option.toByteBuffer()));
     }
 
-    /** Decodes a link message; false if the link is not a bridge, or the kernel lacks the option. */
-    static boolean readLinkLocalLearning(ByteBuffer payload) {
-        Optional<AttributeReader> data = LinkReader.kindData(payload, "bridge");
-        while (data.isPresent() && data.get().next()) {
-            if (data.get().type() == IFLA_BR_MULTI_BOOLOPT) {
-                int values = ByteBuffer.allocate(8)
-                        .order(ByteOrder.nativeOrder())
-                        .putLong(data.get().u64())
-                        .getInt(0);
-                return (values & NO_LINK_LOCAL_LEARNING) == 0;
-            }
-        }
-        return false;
+    /** Decodes a link message; empty if the link is not a bridge, or the kernel lacks the option. */
+    static Optional<Boolean> readLinkLocalLearning(ByteBuffer payload) {
+        return LinkReader.kindData(payload, "bridge")
+                .filter(data -> data.seek(IFLA_BR_MULTI_BOOLOPT))
+                .map(data -> {
+                    ByteBuffer option = new AttributeWriter().putU64(data.u64()).toByteBuffer();
+                    return (option.getInt(0) & NO_LINK_LOCAL_LEARNING) == 0;
+                });
     }
 
     private static AttributeWriter request(LinkIndex bridge, Consumer<AttributeWriter> data) {
-        return LinkWriter.byIndex(bridge)
-                .nest(
-                        Rtnetlink.IFLA_LINKINFO,
-                        info -> info.string(Rtnetlink.IFLA_INFO_KIND, "bridge").nest(Rtnetlink.IFLA_INFO_DATA, data));
+        return LinkWriter.withKind(LinkWriter.byIndex(bridge), "bridge", data);
     }
 
     private void write(AttributeWriter data, int value) {
@@ -79,19 +66,15 @@ public enum BridgeOption {
     /** Decodes the options in a link message; none if the link is not a Linux bridge. */
     static Map<BridgeOption, Boolean> read(ByteBuffer payload) {
         Map<BridgeOption, Boolean> options = new EnumMap<>(BridgeOption.class);
-        Optional<AttributeReader> data = LinkReader.kindData(payload, "bridge");
-        while (data.isPresent() && data.get().next()) {
-            for (BridgeOption option : values()) {
-                if (option.attribute == data.get().type()) {
-                    options.put(
-                            option,
-                            (option.bytes == Byte.BYTES
-                                            ? data.get().u8()
-                                            : data.get().u32())
-                                    != 0);
+        LinkReader.kindData(payload, "bridge").ifPresent(data -> {
+            while (data.next()) {
+                for (BridgeOption option : values()) {
+                    if (option.attribute == data.type()) {
+                        options.put(option, (option.bytes == Byte.BYTES ? data.u8() : data.u32()) != 0);
+                    }
                 }
             }
-        }
+        });
         return options;
     }
 }

@@ -1,7 +1,5 @@
 package io.fastdp.netlink.route;
 
-import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_REPLACE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_DELNEIGH;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETNEIGH;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWNEIGH;
@@ -9,7 +7,6 @@ import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWNEIGH;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.TableSocket;
 import java.util.Collection;
 import java.util.List;
@@ -59,11 +56,8 @@ public final class FdbEntries {
     public Optional<FdbEntry> get(LinkIndex bridge, MacAddress mac) throws NetlinkException {
         String operation = "get forwarding entry " + mac + " of bridge " + bridge;
         try {
-            return socket.get(query(operation), NeighbourCodec.of(bridge, mac));
+            return socket.get(query(operation), NeighbourCodec.of(bridge, mac), Errno.ENOENT);
         } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT)) {
-                return Optional.empty();
-            }
             if (e.is(Errno.EOPNOTSUPP)) {
                 return of(bridge).stream()
                         .filter(entry -> entry.mac().equals(mac) && entry.vlan().isEmpty())
@@ -83,21 +77,19 @@ public final class FdbEntries {
      * @throws NetlinkException the first failure, if any; the others are suppressed exceptions of it
      */
     public void putAll(Collection<FdbEntry> entries) throws NetlinkException {
-        List<NetlinkMessage> requests = entries.stream()
-                .map(entry -> NetlinkMessage.request(
-                        RTM_NEWNEIGH,
-                        NLM_F_CREATE | NLM_F_REPLACE,
-                        NeighbourCodec.write(entry).toByteBuffer()))
-                .toList();
-        socket.batch("set " + requests.size() + " forwarding entries", requests);
+        socket.replaceAll(
+                "set " + entries.size() + " forwarding entries",
+                RTM_NEWNEIGH,
+                entries.stream().map(NeighbourCodec::write));
     }
 
     /** Deletes many entries; absent ones do not matter. */
     public void deleteAll(Collection<FdbEntry> entries) throws NetlinkException {
-        List<NetlinkMessage> requests = entries.stream()
-                .map(entry -> NetlinkMessage.request(
-                        RTM_DELNEIGH, 0, NeighbourCodec.write(entry).toByteBuffer()))
-                .toList();
-        socket.batch("delete " + requests.size() + " forwarding entries", requests, Errno.ENOENT, Errno.ENODEV);
+        socket.deleteAll(
+                "delete " + entries.size() + " forwarding entries",
+                RTM_DELNEIGH,
+                entries.stream().map(NeighbourCodec::write),
+                Errno.ENOENT,
+                Errno.ENODEV);
     }
 }

@@ -24,7 +24,6 @@ public record FdbEntry(
     public static final int LEARNT = 2;
 
     static final int NTF_MASTER = 4;
-    static final int NTF_EXT_LEARNED = 0x10;
 
     /** An entry that does not age, but which the bridge moves when a frame from the address arrives at another port. */
     public static FdbEntry stat(LinkIndex port, MacAddress mac) {

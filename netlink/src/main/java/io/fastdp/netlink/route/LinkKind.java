@@ -5,29 +5,8 @@ public sealed interface LinkKind {
     /** The name that the kernel knows the kind by ({@code IFLA_INFO_KIND}). */
     String kernelName();
 
-    /** A Linux bridge with the kernel's defaults. */
-    record Bridge() implements LinkKind {
-        @Override
-        public String kernelName() {
-            return "bridge";
-        }
-    }
-
-    /** A link that drops all packets. */
-    record Dummy() implements LinkKind {
-        @Override
-        public String kernelName() {
-            return "dummy";
-        }
-    }
-
-    /** A WireGuard device, without a key or peers. */
-    record WireGuard() implements LinkKind {
-        @Override
-        public String kernelName() {
-            return "wireguard";
-        }
-    }
+    /** A kind that is created without settings of its own, such as a bridge with the kernel's defaults. */
+    record Plain(String kernelName) implements LinkKind {}
 
     /** A pair of links; the peer may be created in another namespace, with its final name, MAC and MTU. */
     record Veth(LinkSpec peer) implements LinkKind {

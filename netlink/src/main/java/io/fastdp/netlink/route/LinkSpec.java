@@ -2,6 +2,7 @@ package io.fastdp.netlink.route;
 
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -24,22 +25,37 @@ public record LinkSpec(
         Optional<NetworkNamespace> namespace,
         boolean up) {
 
+    private static final int LONGEST_NAME = 15;
+
     public LinkSpec {
-        if (!LinkName.isValid(name)) {
-            throw new IllegalArgumentException(LinkName.complaint(name));
+        if (!isValidName(name)) {
+            throw new IllegalArgumentException(
+                    "interface name \"" + name + "\" must have 1 to 15 bytes without space, slash or colon");
         }
     }
 
+    /** The kernel's rule for interface names ({@code dev_valid_name}). */
+    static boolean isValidName(String name) {
+        int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+        return bytes >= 1
+                && bytes <= LONGEST_NAME
+                && !name.equals(".")
+                && !name.equals("..")
+                && name.chars().noneMatch(c -> c == '/' || c == ':' || c <= ' ');
+    }
+
     public static LinkSpec bridge(String name) {
-        return of(name, new LinkKind.Bridge());
+        return of(name, new LinkKind.Plain("bridge"));
     }
 
+    /** A link that drops all packets. */
     public static LinkSpec dummy(String name) {
-        return of(name, new LinkKind.Dummy());
+        return of(name, new LinkKind.Plain("dummy"));
     }
 
+    /** A WireGuard device, without a key or peers. */
     public static LinkSpec wireGuard(String name) {
-        return of(name, new LinkKind.WireGuard());
+        return of(name, new LinkKind.Plain("wireguard"));
     }
 
     public static LinkSpec vxlan(String name, int udpPort) {
@@ -53,7 +69,7 @@ public record LinkSpec(
 
     /** One end of a veth pair, to be handed to {@link #veth}. */
     public static LinkSpec peer(String name) {
-        return of(name, new LinkKind.Dummy());
+        return of(name, new LinkKind.Plain("dummy"));
     }
 
     private static LinkSpec of(String name, LinkKind kind) {

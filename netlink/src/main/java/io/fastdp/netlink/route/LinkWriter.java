@@ -7,40 +7,41 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Encodes the rtnetlink requests that create, change and query network interfaces. */
 final class LinkWriter {
     private LinkWriter() {}
 
     static AttributeWriter create(LinkSpec spec) {
-        AttributeWriter body = header(AF_UNSPEC, LinkIndex.NONE, spec.up() ? IFF_UP : 0, spec.up() ? IFF_UP : 0);
-        attributes(body, spec);
-        return body.nest(IFLA_LINKINFO, info -> {
-            info.string(IFLA_INFO_KIND, spec.kind().kernelName());
-            kindData(info, spec.kind());
-        });
+        AttributeWriter body = new AttributeWriter();
+        describe(body, spec);
+        String kind = spec.kind().kernelName();
+        return switch (spec.kind()) {
+            case LinkKind.Plain _ -> withKind(body, kind);
+            case LinkKind.Veth(LinkSpec peer) ->
+                withKind(body, kind, data -> data.nest(VETH_INFO_PEER, nest -> describe(nest, peer)));
+            case LinkKind.Vxlan(int udpPort) -> withKind(body, kind, data -> VxlanCodec.external(data, udpPort));
+        };
     }
 
-    private static void attributes(AttributeWriter body, LinkSpec spec) {
-        body.string(IFLA_IFNAME, spec.name());
+    private static void describe(AttributeWriter body, LinkSpec spec) {
+        int up = spec.up() ? IFF_UP : 0;
+        ifinfomsg(body, AF_UNSPEC, LinkIndex.NONE, up, up).string(IFLA_IFNAME, spec.name());
         spec.mtu().ifPresent(mtu -> body.u32(IFLA_MTU, mtu));
         spec.master().ifPresent(master -> body.u32(IFLA_MASTER, master.value()));
         spec.mac().ifPresent(mac -> body.mac(IFLA_ADDRESS, mac));
         spec.namespace().ifPresent(namespace -> body.u32(IFLA_NET_NS_FD, namespace.fd()));
     }
 
-    private static void kindData(AttributeWriter info, LinkKind kind) {
-        if (kind instanceof LinkKind.Veth veth) {
-            info.nest(
-                    IFLA_INFO_DATA,
-                    data -> data.nest(VETH_INFO_PEER, peer -> {
-                        int up = veth.peer().up() ? IFF_UP : 0;
-                        ifinfomsg(peer, AF_UNSPEC, LinkIndex.NONE, up, up);
-                        attributes(peer, veth.peer());
-                    }));
-        } else if (kind instanceof LinkKind.Vxlan vxlan) {
-            info.nest(IFLA_INFO_DATA, data -> VxlanCodec.external(data, vxlan.udpPort()));
-        }
+    static AttributeWriter withKind(AttributeWriter body, String kind) {
+        return body.nest(IFLA_LINKINFO, info -> info.string(IFLA_INFO_KIND, kind));
+    }
+
+    /** Adds the link's kind, and the attributes that are specific to it. */
+    static AttributeWriter withKind(AttributeWriter body, String kind, Consumer<AttributeWriter> data) {
+        return body.nest(
+                IFLA_LINKINFO, info -> info.string(IFLA_INFO_KIND, kind).nest(IFLA_INFO_DATA, data));
     }
 
     static AttributeWriter byIndex(LinkIndex link) {
@@ -66,7 +67,7 @@ final class LinkWriter {
     }
 
     static AttributeWriter listOfKind(String kind) {
-        return list().nest(IFLA_LINKINFO, info -> info.string(IFLA_INFO_KIND, kind));
+        return withKind(list(), kind);
     }
 
     static AttributeWriter listOfMaster(LinkIndex master) {
@@ -87,10 +88,6 @@ final class LinkWriter {
 
     static AttributeWriter master(LinkIndex link, LinkIndex master) {
         return byIndex(link).u32(IFLA_MASTER, master.value());
-    }
-
-    static AttributeWriter name(LinkIndex link, String name) {
-        return byIndex(link).string(IFLA_IFNAME, name);
     }
 
     static AttributeWriter alias(LinkIndex link, String alias) {

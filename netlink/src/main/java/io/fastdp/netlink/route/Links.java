@@ -1,23 +1,22 @@
 package io.fastdp.netlink.route;
 
-import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_DELLINK;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETLINK;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWLINK;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_SETLINK;
 
 import io.fastdp.netlink.AttributeReader;
-import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.TableSocket;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Lists, creates, changes and deletes the network interfaces of a namespace, like {@code ip link}. Thread-safe; see
@@ -72,15 +71,15 @@ public final class Links {
 
     /** Empty if there is no link of that name. */
     public Optional<Link> get(String name) throws NetlinkException {
-        if (!LinkName.isValid(name)) {
+        if (!LinkSpec.isValidName(name)) {
             return Optional.empty();
         }
-        return get(query("get link " + name), LinkWriter.byName(name));
+        return socket.get(query("get link " + name), LinkWriter.byName(name), Errno.ENODEV);
     }
 
     /** Empty if there is no link with that index. */
     public Optional<Link> get(LinkIndex index) throws NetlinkException {
-        return get(query("get link " + index), LinkWriter.byIndex(index));
+        return socket.get(query("get link " + index), LinkWriter.byIndex(index), Errno.ENODEV);
     }
 
     /**
@@ -90,13 +89,14 @@ public final class Links {
      */
     public Optional<Link> inNamespace(int namespaceId, LinkIndex index) throws NetlinkException {
         var query = query("get link " + index + " in network namespace " + namespaceId);
-        return NetlinkCalls.ifPresent(() -> get(query, LinkWriter.byIndexIn(namespaceId, index)), Errno.EINVAL)
-                .flatMap(found -> found);
+        return socket.get(query, LinkWriter.byIndexIn(namespaceId, index), Errno.ENODEV, Errno.EINVAL);
     }
 
-    private <T> Optional<T> get(TableSocket.Query<T> query, AttributeWriter body) throws NetlinkException {
-        return NetlinkCalls.ifPresent(() -> socket.get(query, body), Errno.ENODEV)
-                .flatMap(found -> found);
+    /** Reads a property of one link; empty if the link does not exist. */
+    private <T> Optional<T> get(String operation, LinkIndex link, Function<ByteBuffer, Optional<T>> decoder)
+            throws NetlinkException {
+        var query = new TableSocket.Query<>(operation, RTM_GETLINK, RTM_NEWLINK, decoder);
+        return socket.get(query, LinkWriter.byIndex(link), Errno.ENODEV);
     }
 
     /**
@@ -106,7 +106,7 @@ public final class Links {
      */
     public void create(LinkSpec spec) throws NetlinkException {
         String operation = "create " + spec.kind().kernelName() + " " + spec.name();
-        socket.execute(operation, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, LinkWriter.create(spec));
+        socket.create(operation, RTM_NEWLINK, LinkWriter.create(spec));
     }
 
     public void setUp(LinkIndex link) throws NetlinkException {
@@ -134,18 +134,6 @@ public final class Links {
     }
 
     /**
-     * Renames a link.
-     *
-     * @throws NetlinkException EBUSY while the link is up, before 6.2; EEXIST if the name is taken
-     */
-    public void rename(LinkIndex link, String name) throws NetlinkException {
-        if (!LinkName.isValid(name)) {
-            throw new IllegalArgumentException(LinkName.complaint(name));
-        }
-        socket.execute("rename link " + link + " to " + name, RTM_SETLINK, 0, LinkWriter.name(link, name));
-    }
-
-    /**
      * Sets a text for a link, which programs see when they list it.
      *
      * @param alias at most {@link Link#MAX_ALIAS} octets
@@ -170,35 +158,23 @@ public final class Links {
 
     /** The options of a Linux bridge that the running kernel has; none for other links, and for one that does not exist. */
     public Map<BridgeOption, Boolean> bridgeOptions(LinkIndex bridge) throws NetlinkException {
-        var query = new TableSocket.Query<>(
-                "get options of bridge " + bridge,
-                RTM_GETLINK,
-                RTM_NEWLINK,
-                payload -> Optional.of(BridgeOption.read(payload)));
-        return get(query, LinkWriter.byIndex(bridge)).orElse(Map.of());
+        return get("get options of bridge " + bridge, bridge, payload -> Optional.of(BridgeOption.read(payload)))
+                .orElse(Map.of());
     }
 
     /** Whether a link has any traffic control filter for the frames that it receives. */
     public boolean hasIngressFilter(LinkIndex link) throws NetlinkException {
-        return !TrafficControl.filters(
-                        socket,
-                        "list the filters of link " + link,
-                        link,
-                        TrafficControl.INGRESS,
-                        any -> Optional.of(true))
-                .isEmpty();
+        return TrafficControl.hasIngressFilter(socket, "list the filters of link " + link, link);
     }
 
     /** The mode of a bond, {@code BOND_MODE_*} of {@code linux/if_bonding.h}; empty for other links. */
     public Optional<Integer> bondMode(LinkIndex bond) throws NetlinkException {
-        var query = new TableSocket.Query<>(
+        return get(
                 "get mode of bond " + bond,
-                RTM_GETLINK,
-                RTM_NEWLINK,
+                bond,
                 payload -> LinkReader.kindData(payload, "bond")
                         .filter(data -> data.seek(Rtnetlink.IFLA_BOND_MODE))
                         .map(AttributeReader::u8));
-        return get(query, LinkWriter.byIndex(bond));
     }
 
     /** Changes a Linux bridge; options that are not named keep their value. */
@@ -211,17 +187,10 @@ public final class Links {
      * no_linklocal_learn}). It changes nothing if that is so already, or if the kernel is older than Linux 5.0.
      */
     public void disableLinkLocalLearning(LinkIndex bridge) throws NetlinkException {
-        var query = new TableSocket.Query<>(
-                "get no_linklocal_learn of bridge " + bridge,
-                RTM_GETLINK,
-                RTM_NEWLINK,
-                payload -> Optional.of(BridgeOption.readLinkLocalLearning(payload)));
-        if (get(query, LinkWriter.byIndex(bridge)).orElse(false)) {
-            socket.execute(
-                    "set no_linklocal_learn on bridge " + bridge,
-                    RTM_NEWLINK,
-                    0,
-                    BridgeOption.writeNoLinkLocalLearning(bridge));
+        if (get("get no_linklocal_learn of bridge " + bridge, bridge, BridgeOption::readLinkLocalLearning)
+                .orElse(false)) {
+            String operation = "set no_linklocal_learn on bridge " + bridge;
+            socket.execute(operation, RTM_NEWLINK, 0, BridgeOption.writeNoLinkLocalLearning(bridge));
         }
     }
 
@@ -232,7 +201,7 @@ public final class Links {
 
     /** As {@link #delete(LinkIndex)}, by name. */
     public boolean delete(String name) throws NetlinkException {
-        return socket.executeUnless(Errno.ENODEV, "delete link " + name, RTM_DELLINK, 0, LinkWriter.byName(name));
+        return socket.delete("delete link " + name, RTM_DELLINK, LinkWriter.byName(name), Errno.ENODEV);
     }
 
     /**
@@ -242,7 +211,7 @@ public final class Links {
      * @throws NetlinkException EOPNOTSUPP for links of the openvswitch module
      */
     public boolean delete(LinkIndex link) throws NetlinkException {
-        return socket.executeUnless(Errno.ENODEV, "delete link " + link, RTM_DELLINK, 0, LinkWriter.byIndex(link));
+        return socket.delete("delete link " + link, RTM_DELLINK, LinkWriter.byIndex(link), Errno.ENODEV);
     }
 
     /** The tc filters that drop packets on a link's ingress or egress. */

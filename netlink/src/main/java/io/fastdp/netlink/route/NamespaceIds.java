@@ -37,11 +37,6 @@ public final class NamespaceIds {
 
     private static Optional<Integer> read(ByteBuffer payload) {
         AttributeReader attributes = new FixedHeader(payload, RTGENMSG, "rtgenmsg").attributes();
-        while (attributes.next()) {
-            if (attributes.type() == NETNSA_NSID) {
-                return Optional.of(attributes.u32()).filter(id -> id >= 0);
-            }
-        }
-        return Optional.empty();
+        return attributes.seek(NETNSA_NSID) ? Optional.of(attributes.u32()).filter(id -> id >= 0) : Optional.empty();
     }
 }

@@ -1,14 +1,11 @@
 package io.fastdp.netlink.route;
 
-import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_REPLACE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_DELNEIGH;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETNEIGH;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWNEIGH;
 
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.TableSocket;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -47,11 +44,8 @@ public final class Neighbours {
     public Optional<Neighbour> get(LinkIndex link, InetAddress address) throws NetlinkException {
         String operation = "get neighbour " + address.getHostAddress() + " of link " + link;
         try {
-            return socket.get(query(operation), NeighbourCodec.of(link, address));
+            return socket.get(query(operation), NeighbourCodec.of(link, address), Errno.ENOENT);
         } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT)) {
-                return Optional.empty();
-            }
             if (e.is(Errno.EOPNOTSUPP)) {
                 return of(link).stream()
                         .filter(neighbour -> neighbour.address().equals(address))
@@ -68,7 +62,7 @@ public final class Neighbours {
     /** Adds or replaces one entry. */
     public void put(Neighbour neighbour) throws NetlinkException {
         String operation = "set neighbour " + neighbour.address().getHostAddress();
-        socket.execute(operation, RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, NeighbourCodec.write(neighbour));
+        socket.replace(operation, RTM_NEWNEIGH, NeighbourCodec.write(neighbour));
     }
 
     /**
@@ -77,21 +71,18 @@ public final class Neighbours {
      * @throws NetlinkException the first failure, if any; the others are suppressed exceptions of it
      */
     public void putAll(Collection<Neighbour> neighbours) throws NetlinkException {
-        List<NetlinkMessage> requests = neighbours.stream()
-                .map(neighbour -> NetlinkMessage.request(
-                        RTM_NEWNEIGH,
-                        NLM_F_CREATE | NLM_F_REPLACE,
-                        NeighbourCodec.write(neighbour).toByteBuffer()))
-                .toList();
-        socket.batch("set " + requests.size() + " neighbours", requests);
+        socket.replaceAll(
+                "set " + neighbours.size() + " neighbours",
+                RTM_NEWNEIGH,
+                neighbours.stream().map(NeighbourCodec::write));
     }
 
     /** Deletes many entries; absent ones do not matter. */
     public void deleteAll(Collection<Neighbour> neighbours) throws NetlinkException {
-        List<NetlinkMessage> requests = neighbours.stream()
-                .map(neighbour -> NetlinkMessage.request(
-                        RTM_DELNEIGH, 0, NeighbourCodec.write(neighbour).toByteBuffer()))
-                .toList();
-        socket.batch("delete " + requests.size() + " neighbours", requests, Errno.ENOENT);
+        socket.deleteAll(
+                "delete " + neighbours.size() + " neighbours",
+                RTM_DELNEIGH,
+                neighbours.stream().map(NeighbourCodec::write),
+                Errno.ENOENT);
     }
 }

@@ -1,8 +1,5 @@
 package io.fastdp.netlink.route;
 
-import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_REPLACE;
-
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
@@ -16,7 +13,6 @@ public final class Nexthops {
     private static final int NHA_ID = 1;
     private static final int NHA_OIF = 5;
     private static final int RTA_NH_ID = 30;
-    private static final int CREATE_OR_REPLACE = NLM_F_CREATE | NLM_F_REPLACE;
 
     private final TableSocket socket;
 
@@ -39,11 +35,10 @@ public final class Nexthops {
                 .putU32(0)
                 .u32(NHA_ID, id)
                 .u32(NHA_OIF, link.value());
-        socket.execute("replace nexthop " + id, RTM_NEWNEXTHOP, CREATE_OR_REPLACE, nexthop);
-        socket.execute(
+        socket.replace("replace nexthop " + id, RTM_NEWNEXTHOP, nexthop);
+        socket.replace(
                 "replace route to " + route.destination(),
                 Rtnetlink.RTM_NEWROUTE,
-                CREATE_OR_REPLACE,
                 RouteCodec.write(route).u32(RTA_NH_ID, id));
     }
 }

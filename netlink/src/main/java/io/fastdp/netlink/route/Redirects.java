@@ -1,7 +1,5 @@
 package io.fastdp.netlink.route;
 
-import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
 import static io.fastdp.netlink.route.TrafficControl.INGRESS;
 import static io.fastdp.netlink.route.TrafficControl.TCA_KIND;
 import static io.fastdp.netlink.route.TrafficControl.TCA_OPTIONS;
@@ -129,17 +127,11 @@ public final class Redirects {
     }
 
     private void add(LinkIndex link, Redirect redirect, AttributeWriter filter) throws NetlinkException {
-        socket.executeUnless(
-                Errno.EEXIST,
+        socket.add(
                 "add qdisc clsact to link " + link,
                 TrafficControl.RTM_NEWQDISC,
-                NLM_F_CREATE | NLM_F_EXCL,
                 header(link, CLSACT_HANDLE, TC_H_CLSACT, 0).string(TCA_KIND, "clsact"));
-        socket.execute(
-                "add " + redirect + " to link " + link,
-                TrafficControl.RTM_NEWTFILTER,
-                NLM_F_CREATE | NLM_F_EXCL,
-                filter);
+        socket.create("add " + redirect + " to link " + link, TrafficControl.RTM_NEWTFILTER, filter);
     }
 
     /** Removes the one of a priority, if there is one. */
@@ -154,7 +146,7 @@ public final class Redirects {
 
     private void delete(LinkIndex link, int hook, int priority) throws NetlinkException {
         String operation = "delete filter " + priority + " of link " + link;
-        socket.executeUnless(Errno.ENOENT, operation, RTM_DELTFILTER, 0, filter(link, hook, priority));
+        socket.delete(operation, RTM_DELTFILTER, filter(link, hook, priority), Errno.ENOENT);
     }
 
     static AttributeWriter write(LinkIndex link, int priority, Redirect redirect) {

@@ -26,7 +26,7 @@ final class RouteCodec {
     private RouteCodec() {}
 
     static AttributeWriter write(Route route) {
-        return body(route, route.protocol(), route.scope(), RTN_UNICAST, 0);
+        return body(route, route.protocol(), route.scope(), RTN_UNICAST);
     }
 
     static AttributeWriter write(Route route, RouteOptions options) {
@@ -49,7 +49,7 @@ final class RouteCodec {
 
     /** Deletes the route whatever its protocol and scope: the other properties identify it. */
     static AttributeWriter delete(Route route) {
-        return body(route, 0, Route.Scope.NOWHERE, RTN_UNICAST, 0);
+        return body(route, 0, Route.Scope.NOWHERE, RTN_UNICAST);
     }
 
     static AttributeWriter unreachable(IpPrefix destination, int table, int metric, int protocol) {
@@ -62,10 +62,10 @@ final class RouteCodec {
                 protocol,
                 Route.Scope.UNIVERSE,
                 OptionalInt.empty());
-        return body(route, route.protocol(), route.scope(), RTN_UNREACHABLE, 0).u32(RTA_PRIORITY, metric);
+        return body(route, route.protocol(), route.scope(), RTN_UNREACHABLE).u32(RTA_PRIORITY, metric);
     }
 
-    private static AttributeWriter body(Route route, int protocol, Route.Scope scope, int type, int flags) {
+    private static AttributeWriter body(Route route, int protocol, Route.Scope scope, int type) {
         IpPrefix to = route.destination();
         AttributeWriter body = new AttributeWriter()
                 .putU8(AddressCodec.family(to.address()))
@@ -76,7 +76,7 @@ final class RouteCodec {
                 .putU8(protocol)
                 .putU8(scope.number())
                 .putU8(type)
-                .putU32(flags);
+                .putU32(0);
         if (to.length() > 0) {
             body.ip(RTA_DST, to.network());
         }

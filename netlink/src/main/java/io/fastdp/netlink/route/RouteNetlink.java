@@ -17,22 +17,10 @@ import java.util.Optional;
 public final class RouteNetlink implements Closeable {
     private final TableSocket socket;
     private final Optional<LinkMirror> mirror;
-    private final Links links;
-    private final Addresses addresses;
-    private final Routes routes;
-    private final Neighbours neighbours;
-    private final FdbEntries fdb;
-    private final NamespaceIds namespaceIds;
 
     private RouteNetlink(TableSocket socket, Optional<LinkMirror> mirror) {
         this.socket = socket;
         this.mirror = mirror;
-        this.links = new Links(socket, mirror);
-        this.addresses = new Addresses(socket);
-        this.routes = new Routes(socket);
-        this.neighbours = new Neighbours(socket);
-        this.fdb = new FdbEntries(socket);
-        this.namespaceIds = new NamespaceIds(socket);
     }
 
     public static RouteNetlink open(NetlinkKernel kernel) throws NetlinkException {
@@ -50,15 +38,15 @@ public final class RouteNetlink implements Closeable {
     }
 
     public Links links() {
-        return links;
+        return new Links(socket, mirror);
     }
 
     public Addresses addresses() {
-        return addresses;
+        return new Addresses(socket);
     }
 
     public Routes routes() {
-        return routes;
+        return new Routes(socket);
     }
 
     public Nexthops nexthops() {
@@ -66,12 +54,12 @@ public final class RouteNetlink implements Closeable {
     }
 
     public Neighbours neighbours() {
-        return neighbours;
+        return new Neighbours(socket);
     }
 
     /** Forwarding tables of Linux bridges. */
     public FdbEntries fdb() {
-        return fdb;
+        return new FdbEntries(socket);
     }
 
     public VxlanDevices vxlan() {
@@ -87,7 +75,7 @@ public final class RouteNetlink implements Closeable {
     }
 
     public NamespaceIds namespaceIds() {
-        return namespaceIds;
+        return new NamespaceIds(socket);
     }
 
     @Override

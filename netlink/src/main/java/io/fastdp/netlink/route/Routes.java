@@ -1,10 +1,8 @@
 package io.fastdp.netlink.route;
 
-import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
-import static io.fastdp.netlink.MessageFlags.NLM_F_REPLACE;
 import static io.fastdp.netlink.route.Rtnetlink.AF_INET;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_DELROUTE;
+import static io.fastdp.netlink.route.Rtnetlink.RTM_DELRULE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETROUTE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETRULE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWROUTE;
@@ -12,7 +10,6 @@ import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWRULE;
 
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
-import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import java.net.InetAddress;
@@ -28,8 +25,6 @@ public final class Routes {
     private static final Errno[] REFUSALS = {
         Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.ESRCH, Errno.EACCES, Errno.EINVAL, Errno.EXDEV
     };
-
-    private static final int RTM_DELRULE = 33;
 
     private final TableSocket socket;
 
@@ -64,46 +59,42 @@ public final class Routes {
      */
     public boolean add(Route route) throws NetlinkException {
         String operation = "add route to " + route.destination();
-        return socket.executeUnless(
-                Errno.EEXIST, operation, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, RouteCodec.write(route));
+        return socket.add(operation, RTM_NEWROUTE, RouteCodec.write(route));
     }
 
     /** Adds a route with further attributes. Returns false if its table has one with that destination and metric. */
     public boolean add(Route route, RouteOptions options) throws NetlinkException {
         String operation = "add route to " + route.destination();
-        return socket.executeUnless(
-                Errno.EEXIST, operation, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, RouteCodec.write(route, options));
+        return socket.add(operation, RTM_NEWROUTE, RouteCodec.write(route, options));
     }
 
     /** Adds the route, or replaces one to the same destination. */
     public void replace(Route route) throws NetlinkException {
         String operation = "replace route to " + route.destination();
-        socket.execute(operation, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, RouteCodec.write(route));
+        socket.replace(operation, RTM_NEWROUTE, RouteCodec.write(route));
     }
 
     /** Adds a route with further attributes, or replaces one with the same destination and metric. */
     public void replace(Route route, RouteOptions options) throws NetlinkException {
         String operation = "replace route to " + route.destination();
-        socket.execute(operation, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, RouteCodec.write(route, options));
+        socket.replace(operation, RTM_NEWROUTE, RouteCodec.write(route, options));
     }
 
     /** Adds the route with a metric, or replaces one with the same destination and metric. */
     public void replace(Route route, int metric) throws NetlinkException {
-        socket.execute(
+        socket.replace(
                 "replace route to " + route.destination(),
                 RTM_NEWROUTE,
-                NLM_F_CREATE | NLM_F_REPLACE,
                 RouteCodec.write(route).u32(Rtnetlink.RTA_PRIORITY, metric));
     }
 
     /** Deletes the route that also has this route's protocol and scope, and this metric; returns whether it existed. */
     public boolean delete(Route route, int metric) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.ESRCH,
+        return socket.delete(
                 "delete route to " + route.destination(),
                 RTM_DELROUTE,
-                0,
-                RouteCodec.write(route).u32(Rtnetlink.RTA_PRIORITY, metric));
+                RouteCodec.write(route).u32(Rtnetlink.RTA_PRIORITY, metric),
+                Errno.ESRCH);
     }
 
     /**
@@ -113,7 +104,7 @@ public final class Routes {
      */
     public boolean delete(Route route) throws NetlinkException {
         String operation = "delete route to " + route.destination();
-        return socket.executeUnless(Errno.ESRCH, operation, RTM_DELROUTE, 0, RouteCodec.delete(route));
+        return socket.delete(operation, RTM_DELROUTE, RouteCodec.delete(route), Errno.ESRCH);
     }
 
     /** The unicast routes of one table, for one IP version. A route with several next hops has no link. */
@@ -123,7 +114,7 @@ public final class Routes {
         AttributeWriter filter =
                 RouteCodec.list(ipv6 ? Rtnetlink.AF_INET6 : AF_INET).u32(Rtnetlink.RTA_TABLE, table);
         // ENOENT says that the table has never had a route. Kernels before 4.20 ignore the filter.
-        return NetlinkCalls.ifPresent(() -> socket.dump(query, filter), Errno.ENOENT).orElse(List.of()).stream()
+        return socket.dump(query, filter, Errno.ENOENT).stream()
                 .filter(route -> route.table() == table && route.destination().isIpv6() == ipv6)
                 .toList();
     }
@@ -136,8 +127,7 @@ public final class Routes {
                 RTM_NEWROUTE,
                 payload -> Optional.of(RouteCodec.readPath(payload)));
         Errno[] noRoute = {Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.ESRCH};
-        return NetlinkCalls.ifPresent(() -> socket.get(query, RouteCodec.ask(RouteQuestion.to(destination))), noRoute)
-                .flatMap(found -> found);
+        return socket.get(query, RouteCodec.ask(RouteQuestion.to(destination)), noRoute);
     }
 
     /** What the kernel would do with a packet now; changes nothing. */
@@ -176,12 +166,7 @@ public final class Routes {
      * @throws NetlinkException EOPNOTSUPP or EAFNOSUPPORT if the kernel has no policy routing
      */
     public boolean addSourceRule(int priority, IpPrefix from, int table) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.EEXIST,
-                "add routing rule from " + from,
-                RTM_NEWRULE,
-                NLM_F_CREATE | NLM_F_EXCL,
-                RouteCodec.sourceRule(priority, from, table));
+        return socket.add("add routing rule from " + from, RTM_NEWRULE, RouteCodec.sourceRule(priority, from, table));
     }
 
     /**
@@ -191,59 +176,51 @@ public final class Routes {
      */
     public boolean add(MarkRule rule) throws NetlinkException {
         String operation = "add routing rule " + rule.priority();
-        return socket.executeUnless(
-                Errno.EEXIST, operation, RTM_NEWRULE, NLM_F_CREATE | NLM_F_EXCL, RouteCodec.markRule(rule));
+        return socket.add(operation, RTM_NEWRULE, RouteCodec.markRule(rule));
     }
 
     /** Deletes a rule for marked packets; returns whether it existed. */
     public boolean delete(MarkRule rule) throws NetlinkException {
         String operation = "delete routing rule " + rule.priority();
-        return socket.executeUnless(Errno.ENOENT, operation, RTM_DELRULE, 0, RouteCodec.markRule(rule));
+        return socket.delete(operation, RTM_DELRULE, RouteCodec.markRule(rule), Errno.ENOENT);
     }
 
     /** Adds a rule for this host's own packets, with an origin ({@code RTPROT_*}). Returns false if it exists. */
     public boolean add(DestinationRule rule, int protocol) throws NetlinkException {
         String operation = "add routing rule to " + rule.to();
-        return socket.executeUnless(
-                Errno.EEXIST,
-                operation,
-                RTM_NEWRULE,
-                NLM_F_CREATE | NLM_F_EXCL,
-                RouteCodec.destinationRule(rule).u8(Rtnetlink.FRA_PROTOCOL, protocol));
+        return socket.add(
+                operation, RTM_NEWRULE, RouteCodec.destinationRule(rule).u8(Rtnetlink.FRA_PROTOCOL, protocol));
     }
 
     /** Deletes a rule for this host's own packets; returns whether it existed. */
     public boolean delete(DestinationRule rule) throws NetlinkException {
         String operation = "delete routing rule to " + rule.to();
-        return socket.executeUnless(Errno.ENOENT, operation, RTM_DELRULE, 0, RouteCodec.destinationRule(rule));
+        return socket.delete(operation, RTM_DELRULE, RouteCodec.destinationRule(rule), Errno.ENOENT);
     }
 
     /** Adds or replaces a route of the type {@code unreachable}, with this origin ({@code RTPROT_*}). */
     public void replaceUnreachable(IpPrefix destination, int table, int metric, int protocol) throws NetlinkException {
-        socket.execute(
+        socket.replace(
                 "replace unreachable route to " + destination,
                 RTM_NEWROUTE,
-                NLM_F_CREATE | NLM_F_REPLACE,
                 RouteCodec.unreachable(destination, table, metric, protocol));
     }
 
     /** Deletes a route of the type {@code unreachable}; returns whether it existed. */
     public boolean deleteUnreachable(IpPrefix destination, int table, int metric) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.ESRCH,
+        return socket.delete(
                 "delete unreachable route to " + destination,
                 RTM_DELROUTE,
-                0,
-                RouteCodec.unreachable(destination, table, metric, 0));
+                RouteCodec.unreachable(destination, table, metric, 0),
+                Errno.ESRCH);
     }
 
     /** Deletes a rule that {@link #addSourceRule} has added; returns whether it existed. */
     public boolean deleteSourceRule(int priority, IpPrefix from, int table) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.ENOENT,
+        return socket.delete(
                 "delete routing rule from " + from,
                 RTM_DELRULE,
-                0,
-                RouteCodec.sourceRule(priority, from, table));
+                RouteCodec.sourceRule(priority, from, table),
+                Errno.ENOENT);
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.netlink.route;
 
+import static io.fastdp.netlink.route.Rtnetlink.RTM_DELRULE;
+
 import io.fastdp.netlink.MessagePattern;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -27,7 +29,6 @@ import java.util.stream.Stream;
 public final class RoutingEvents implements Closeable {
     private static final int RTNLGRP_IPV4_RULE = 8;
     private static final int RTNLGRP_IPV6_RULE = 19;
-    private static final int RTM_DELRULE = 33;
 
     /** The offset in {@code struct ndmsg} of the family, which three zero octets follow. */
     private static final int NDM_FAMILY = 0;

@@ -2,7 +2,6 @@ package io.fastdp.netlink.route;
 
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
-import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import java.nio.ByteBuffer;
@@ -42,7 +41,11 @@ final class TrafficControl {
             throws NetlinkException {
         var query = new TableSocket.Query<>(operation, RTM_GETTFILTER, RTM_NEWTFILTER, reader);
         Errno[] noFilters = {Errno.EINVAL, Errno.ENOENT, Errno.EOPNOTSUPP}; // in this kernel, or on this link
-        return NetlinkCalls.ifPresent(() -> socket.dump(query, header(link, 0, parent, 0)), noFilters)
-                .orElse(List.of());
+        return socket.dump(query, header(link, 0, parent, 0), noFilters);
+    }
+
+    static boolean hasIngressFilter(TableSocket socket, String operation, LinkIndex link) throws NetlinkException {
+        return !filters(socket, operation, link, INGRESS, _ -> Optional.of(link))
+                .isEmpty();
     }
 }

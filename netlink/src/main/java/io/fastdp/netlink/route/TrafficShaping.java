@@ -1,8 +1,5 @@
 package io.fastdp.netlink.route;
 
-import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
-
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.NetlinkException;
@@ -35,12 +32,7 @@ public final class TrafficShaping {
      * @throws NetlinkException EOPNOTSUPP if the kernel lacks {@code ifb}
      */
     public void createIfb(String name) throws NetlinkException {
-        socket.execute(
-                "create ifb " + name,
-                Rtnetlink.RTM_NEWLINK,
-                NLM_F_CREATE | NLM_F_EXCL,
-                LinkWriter.byName(name)
-                        .nest(Rtnetlink.IFLA_LINKINFO, info -> info.string(Rtnetlink.IFLA_INFO_KIND, "ifb")));
+        socket.create("create ifb " + name, Rtnetlink.RTM_NEWLINK, LinkWriter.withKind(LinkWriter.byName(name), "ifb"));
     }
 
     /**
@@ -55,10 +47,9 @@ public final class TrafficShaping {
                 .putU32(0)
                 .putU32(0)
                 .toByteBuffer();
-        socket.execute(
+        socket.create(
                 "add qdisc tbf to link " + link,
                 TrafficControl.RTM_NEWQDISC,
-                NLM_F_CREATE | NLM_F_EXCL,
                 TrafficControl.header(link, 0, TC_H_ROOT, 0)
                         .string(TrafficControl.TCA_KIND, "tbf")
                         .nest(
@@ -106,13 +97,7 @@ public final class TrafficShaping {
 
     /** Whether a link has a tc filter of any kind for the frames that it receives. */
     public boolean hasIngressFilter(LinkIndex link) throws NetlinkException {
-        return !TrafficControl.filters(
-                        socket,
-                        "list the tc filters of link " + link,
-                        link,
-                        TrafficControl.INGRESS,
-                        filter -> Optional.of(link))
-                .isEmpty();
+        return TrafficControl.hasIngressFilter(socket, "list the tc filters of link " + link, link);
     }
 
     private static Optional<LinkIndex> linkWithQdisc(ByteBuffer payload) {

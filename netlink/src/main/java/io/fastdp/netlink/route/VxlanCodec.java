@@ -1,10 +1,6 @@
 package io.fastdp.netlink.route;
 
 import static io.fastdp.netlink.route.Rtnetlink.AF_BRIDGE;
-import static io.fastdp.netlink.route.Rtnetlink.IFLA_IFNAME;
-import static io.fastdp.netlink.route.Rtnetlink.IFLA_INFO_DATA;
-import static io.fastdp.netlink.route.Rtnetlink.IFLA_INFO_KIND;
-import static io.fastdp.netlink.route.Rtnetlink.IFLA_LINKINFO;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_COLLECT_METADATA;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_ID;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_LEARNING;
@@ -30,7 +26,6 @@ import java.util.Optional;
  */
 final class VxlanCodec {
     private static final String KIND = "vxlan";
-    private static final int IFINFOMSG = 16;
     private static final int NDMSG = 12;
     private static final int IFLA_VXLAN_LINK = 3;
     private static final int IFLA_VXLAN_LOCAL = 4;
@@ -45,35 +40,22 @@ final class VxlanCodec {
     private VxlanCodec() {}
 
     static AttributeWriter create(String name, int vni, InetAddress local, int udpPort, LinkIndex parent) {
-        return LinkWriter.byIndex(LinkIndex.NONE)
-                .string(IFLA_IFNAME, name)
-                .nest(
-                        IFLA_LINKINFO,
-                        info -> info.string(IFLA_INFO_KIND, KIND)
-                                .nest(
-                                        IFLA_INFO_DATA,
-                                        data -> data.u32(IFLA_VXLAN_ID, vni)
-                                                .u32(IFLA_VXLAN_LINK, parent.value())
-                                                .ip(
-                                                        local instanceof Inet4Address
-                                                                ? IFLA_VXLAN_LOCAL
-                                                                : IFLA_VXLAN_LOCAL6,
-                                                        local)
-                                                .be16(IFLA_VXLAN_PORT, udpPort)
-                                                .u8(IFLA_VXLAN_LEARNING, 0)
-                                                .u8(IFLA_VXLAN_TTL, TTL)
-                                                .u8(IFLA_VXLAN_UDP_CSUM, 0)
-                                                .u8(IFLA_VXLAN_DF, 1)));
+        return LinkWriter.withKind(
+                LinkWriter.byName(name),
+                KIND,
+                data -> data.u32(IFLA_VXLAN_ID, vni)
+                        .u32(IFLA_VXLAN_LINK, parent.value())
+                        .ip(local instanceof Inet4Address ? IFLA_VXLAN_LOCAL : IFLA_VXLAN_LOCAL6, local)
+                        .be16(IFLA_VXLAN_PORT, udpPort)
+                        .u8(IFLA_VXLAN_LEARNING, 0)
+                        .u8(IFLA_VXLAN_TTL, TTL)
+                        .u8(IFLA_VXLAN_UDP_CSUM, 0)
+                        .u8(IFLA_VXLAN_DF, 1));
     }
 
     static AttributeWriter createExternal(String name, int udpPort, LinkIndex parent) {
-        return LinkWriter.byName(name)
-                .nest(
-                        IFLA_LINKINFO,
-                        info -> info.string(IFLA_INFO_KIND, KIND)
-                                .nest(
-                                        IFLA_INFO_DATA,
-                                        data -> external(data, udpPort).u32(IFLA_VXLAN_LINK, parent.value())));
+        return LinkWriter.withKind(
+                LinkWriter.byName(name), KIND, data -> external(data, udpPort).u32(IFLA_VXLAN_LINK, parent.value()));
     }
 
     /** Writes the settings that openvswitch gives the device of a vport of type {@code vxlan}. */
@@ -96,7 +78,7 @@ final class VxlanCodec {
     }
 
     static AttributeWriter list() {
-        return LinkWriter.byIndex(LinkIndex.NONE).nest(IFLA_LINKINFO, info -> info.string(IFLA_INFO_KIND, KIND));
+        return LinkWriter.withKind(LinkWriter.byIndex(LinkIndex.NONE), KIND);
     }
 
     /** Empty for other links, which old kernels list, too. */
@@ -106,7 +88,6 @@ final class VxlanCodec {
             return Optional.empty();
         }
         Link link = LinkReader.read(payload);
-        FixedHeader fixed = new FixedHeader(payload, IFINFOMSG, "ifinfomsg");
         int vni = 0;
         int udpPort = 0;
         InetAddress local = null;
@@ -121,7 +102,7 @@ final class VxlanCodec {
             }
         }
         return local != null
-                ? Optional.of(new VxlanDevice(link, vni, local, udpPort, sent(fixed.attributes())))
+                ? Optional.of(new VxlanDevice(link, vni, local, udpPort, sent(LinkReader.attributes(payload))))
                 : Optional.empty();
     }
 

@@ -2,8 +2,6 @@ package io.fastdp.netlink.route;
 
 import static io.fastdp.netlink.MessageFlags.NLM_F_APPEND;
 import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
-import static io.fastdp.netlink.MessageFlags.NLM_F_REPLACE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_DELNEIGH;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETLINK;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETNEIGH;
@@ -12,7 +10,6 @@ import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWNEIGH;
 
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.TableSocket;
 import io.fastdp.netlink.route.VxlanDevice.Remote;
 import java.net.InetAddress;
@@ -46,11 +43,7 @@ public final class VxlanDevices {
      *     this port
      */
     public void create(String name, int vni, InetAddress local, int udpPort, LinkIndex parent) throws NetlinkException {
-        socket.execute(
-                "create vxlan " + name,
-                RTM_NEWLINK,
-                NLM_F_CREATE | NLM_F_EXCL,
-                VxlanCodec.create(name, vni, local, udpPort, parent));
+        socket.create("create vxlan " + name, RTM_NEWLINK, VxlanCodec.create(name, vni, local, udpPort, parent));
     }
 
     /**
@@ -61,11 +54,7 @@ public final class VxlanDevices {
      *     has this port
      */
     public void createExternal(String name, int udpPort, LinkIndex parent) throws NetlinkException {
-        socket.execute(
-                "create vxlan " + name,
-                RTM_NEWLINK,
-                NLM_F_CREATE | NLM_F_EXCL,
-                VxlanCodec.createExternal(name, udpPort, parent));
+        socket.create("create vxlan " + name, RTM_NEWLINK, VxlanCodec.createExternal(name, udpPort, parent));
     }
 
     /** The external device with this name; empty if there is no such link, or if it is of another kind. */
@@ -114,12 +103,11 @@ public final class VxlanDevices {
 
     /** Removes a remote, if the device has it. */
     public void delete(LinkIndex device, Remote remote) throws NetlinkException {
-        socket.executeUnless(
-                Errno.ENOENT,
+        socket.delete(
                 "delete " + remote + " of link " + device,
                 RTM_DELNEIGH,
-                0,
-                VxlanCodec.write(device, remote));
+                VxlanCodec.write(device, remote),
+                Errno.ENOENT);
     }
 
     /** The entries for single MAC addresses of a device that is a port of this bridge. */
@@ -137,24 +125,19 @@ public final class VxlanDevices {
      * @throws NetlinkException the first failure, if any; the others are suppressed exceptions of it
      */
     public void putAll(Collection<VxlanEntry> entries) throws NetlinkException {
-        socket.batch(
+        socket.replaceAll(
                 "set " + entries.size() + " VXLAN entries",
-                requests(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, entries));
+                RTM_NEWNEIGH,
+                entries.stream().map(VxlanCodec::write));
     }
 
     /** Deletes entries; absent ones do not matter. */
     public void deleteAll(Collection<VxlanEntry> entries) throws NetlinkException {
-        socket.batch(
+        socket.deleteAll(
                 "delete " + entries.size() + " VXLAN entries",
-                requests(RTM_DELNEIGH, 0, entries),
+                RTM_DELNEIGH,
+                entries.stream().map(VxlanCodec::write),
                 Errno.ENOENT,
                 Errno.ENODEV);
-    }
-
-    private static List<NetlinkMessage> requests(int type, int flags, Collection<VxlanEntry> entries) {
-        return entries.stream()
-                .map(entry -> NetlinkMessage.request(
-                        type, flags, VxlanCodec.write(entry).toByteBuffer()))
-                .toList();
     }
 }

@@ -96,14 +96,8 @@ public abstract class FakeGenericKernel extends FakeKernel {
     }
 
     private static String requestedName(GenericMessage message) {
-        String name = "";
         AttributeReader attributes = message.attributes(0);
-        while (attributes.next()) {
-            if (attributes.type() == 2) {
-                name = attributes.string();
-            }
-        }
-        return name;
+        return attributes.seek(2) ? attributes.string() : "";
     }
 
     private static ByteBuffer describe(Family family) {

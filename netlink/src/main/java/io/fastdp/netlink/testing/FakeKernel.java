@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -44,15 +45,12 @@ public abstract class FakeKernel implements NetlinkKernel {
 
     @Override
     public NetlinkTransport open(NetlinkProtocol protocol) throws NetlinkException {
-        lock.lock();
-        try {
+        return lockedResult(() -> {
             Socket socket = new Socket(protocol, nextPortId++);
             socket.setBudget(budget);
             sockets.add(socket);
             return socket;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Runs something under the lock that {@link #handle} runs under. */
@@ -63,6 +61,25 @@ public abstract class FakeKernel implements NetlinkKernel {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Computes a result under the lock that {@link #handle} runs under. */
+    protected final <T> T lockedResult(Supplier<T> action) {
+        lock.lock();
+        try {
+            return action.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns and removes the content of a list that the lock guards. */
+    protected final <T> List<T> take(List<T> list) {
+        return lockedResult(() -> {
+            List<T> taken = new ArrayList<>(list);
+            list.clear();
+            return taken;
+        });
     }
 
     /** Sends a notification to all sockets in a group. */
@@ -82,23 +99,13 @@ public abstract class FakeKernel implements NetlinkKernel {
      * @return false if it was lost: no such socket, or its queue is full
      */
     public final boolean unicast(int portId, ByteBuffer datagram) {
-        lock.lock();
-        try {
-            return sockets.stream()
-                    .anyMatch(socket -> socket.portId() == portId && socket.deliver(datagram, false, false));
-        } finally {
-            lock.unlock();
-        }
+        return lockedResult(() -> sockets.stream()
+                .anyMatch(socket -> socket.portId() == portId && socket.deliver(datagram, false, false)));
     }
 
     /** How many sockets are open: none should be left at the end of a test. */
     public final int openSockets() {
-        lock.lock();
-        try {
-            return sockets.size();
-        } finally {
-            lock.unlock();
-        }
+        return lockedResult(sockets::size);
     }
 
     /** Limits the queues of all sockets, present and future, to this many datagrams; what exceeds them is lost (ENOBUFS). */

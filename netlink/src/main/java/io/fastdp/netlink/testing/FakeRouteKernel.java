@@ -12,7 +12,6 @@ import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkTransport;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -241,7 +240,7 @@ public final class FakeRouteKernel extends FakeKernel {
     }
 
     private void changeAddress(NetlinkMessage request, Replies replies) {
-        ByteBuffer body = copy(request.payload());
+        ByteBuffer body = FakeTransport.copy(request.payload());
         String key = text(body);
         boolean add = request.type() == 20;
         if (add == addresses.containsKey(key)) {
@@ -257,7 +256,7 @@ public final class FakeRouteKernel extends FakeKernel {
     }
 
     private void changeNeighbour(NetlinkMessage request, Replies replies) {
-        ByteBuffer body = copy(request.payload());
+        ByteBuffer body = FakeTransport.copy(request.payload());
         if (body.remaining() < NDMSG) {
             throw new MalformedMessageException(0, "ndmsg", body.remaining() + " bytes");
         }
@@ -342,22 +341,12 @@ public final class FakeRouteKernel extends FakeKernel {
 
     private static String attribute(ByteBuffer body, int type) {
         AttributeReader reader = AttributeReader.of(body.duplicate().position(NDMSG));
-        while (reader.next()) {
-            if (reader.type() == type) {
-                return text(reader.buffer());
-            }
-        }
-        return "";
+        return reader.seek(type) ? text(reader.buffer()) : "";
     }
 
     private static String text(ByteBuffer bytes) {
         byte[] all = new byte[bytes.remaining()];
         bytes.duplicate().get(all);
         return java.util.HexFormat.of().formatHex(all);
-    }
-
-    private static ByteBuffer copy(ByteBuffer bytes) {
-        ByteBuffer own = ByteBuffer.allocate(bytes.remaining()).order(ByteOrder.nativeOrder());
-        return own.put(bytes.duplicate()).flip();
     }
 }

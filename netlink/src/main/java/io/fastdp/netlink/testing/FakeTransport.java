@@ -85,7 +85,8 @@ abstract class FakeTransport implements NetlinkTransport {
         budget = datagrams;
     }
 
-    private static ByteBuffer copy(ByteBuffer bytes) {
+    /** A copy in native byte order. */
+    static ByteBuffer copy(ByteBuffer bytes) {
         return ByteBuffer.allocate(bytes.remaining())
                 .put(bytes.duplicate())
                 .flip()

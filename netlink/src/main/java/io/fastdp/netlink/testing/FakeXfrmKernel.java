@@ -5,7 +5,6 @@ import io.fastdp.netlink.MalformedMessageException;
 import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.NetlinkProtocol;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -71,12 +70,7 @@ public final class FakeXfrmKernel extends FakeKernel {
 
     /** The changes since the last call, in order: {@code +sa}, {@code -sa}, {@code +policy}, {@code -policy}. */
     public List<String> changes() {
-        List<String> since = new ArrayList<>();
-        locked(() -> {
-            since.addAll(changes);
-            changes.clear();
-        });
-        return since;
+        return take(changes);
     }
 
     @Override
@@ -101,8 +95,7 @@ public final class FakeXfrmKernel extends FakeKernel {
         } else if (!replace && table.containsKey(key)) {
             replies.refuse(Errno.EEXIST);
         } else {
-            ByteBuffer copy = ByteBuffer.allocate(body.remaining()).order(ByteOrder.nativeOrder());
-            table.put(key, copy.put(body).flip());
+            table.put(key, FakeTransport.copy(body));
             changes.add("+" + kind);
         }
     }

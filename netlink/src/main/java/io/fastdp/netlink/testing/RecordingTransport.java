@@ -44,11 +44,7 @@ public final class RecordingTransport extends ForwardingTransport {
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {
-        return ByteBuffer.allocate(bytes.remaining())
-                .put(bytes.duplicate())
-                .flip()
-                .asReadOnlyBuffer()
-                .order(ByteOrder.nativeOrder());
+        return FakeTransport.copy(bytes).asReadOnlyBuffer().order(ByteOrder.nativeOrder());
     }
 
     @Override

@@ -53,7 +53,6 @@ final class XfrmCodec {
     private static final int SA_REQ_ID = 208;
     private static final int SA_FAMILY = 212;
     private static final int SA_MODE = 214;
-    // struct xfrm_user_expire
     // struct xfrm_selector
     private static final int SELECTOR_SOURCE = 16;
     private static final int SELECTOR_PORT = 32;

@@ -1,7 +1,6 @@
 package io.fastdp.netlink.xfrm;
 
 import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
-import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
 import static io.fastdp.netlink.xfrm.Xfrm.XFRM_MSG_DELPOLICY;
 import static io.fastdp.netlink.xfrm.Xfrm.XFRM_MSG_DELSA;
 import static io.fastdp.netlink.xfrm.Xfrm.XFRM_MSG_GETPOLICY;
@@ -53,12 +52,7 @@ public final class XfrmNetlink implements Closeable {
      * @throws NetlinkException ENOSYS or ENOENT if the kernel cannot do AES-GCM or ESP; EPERM without CAP_NET_ADMIN
      */
     public boolean add(Association association, AeadKey key) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.EEXIST,
-                "add " + association,
-                XFRM_MSG_NEWSA,
-                NLM_F_CREATE | NLM_F_EXCL,
-                XfrmCodec.association(association, key));
+        return socket.add("add " + association, XFRM_MSG_NEWSA, XfrmCodec.association(association, key));
     }
 
     /**
@@ -68,11 +62,9 @@ public final class XfrmNetlink implements Closeable {
      * @throws NetlinkException also EINVAL, on some kernels, if that module is unavailable
      */
     public boolean addOffloaded(Association association, AeadKey key, int linkIndex) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.EEXIST,
+        return socket.add(
                 "add " + association + " with offload",
                 XFRM_MSG_NEWSA,
-                NLM_F_CREATE | NLM_F_EXCL,
                 XfrmCodec.offloadedAssociation(association, key, linkIndex));
     }
 
@@ -82,8 +74,8 @@ public final class XfrmNetlink implements Closeable {
      * @return false if there is none
      */
     public boolean delete(Association association) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.ESRCH, "delete " + association, XFRM_MSG_DELSA, 0, XfrmCodec.associationId(association));
+        return socket.delete(
+                "delete " + association, XFRM_MSG_DELSA, XfrmCodec.associationId(association), Errno.ESRCH);
     }
 
     /** Policies for UDP over IPv4 and IPv6 to one port, made by any program. */
@@ -113,8 +105,7 @@ public final class XfrmNetlink implements Closeable {
      * @return false if there is none
      */
     public boolean delete(Policy policy) throws NetlinkException {
-        return socket.executeUnless(
-                Errno.ENOENT, "delete " + policy, XFRM_MSG_DELPOLICY, 0, XfrmCodec.policyId(policy));
+        return socket.delete("delete " + policy, XFRM_MSG_DELPOLICY, XfrmCodec.policyId(policy), Errno.ENOENT);
     }
 
     @Override

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TestNamespace;
+import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
@@ -44,7 +46,11 @@ class ConntrackKernelTest {
             nft.commit(List.of(
                     table.addTable(),
                     table.addChain(NftChain.at(NftHook.OUTPUT, 0, false, "output")),
-                    table.appendRule("output", NftRule.builder().invalid(true).drop())));
+                    table.appendRule(
+                            "output",
+                            NftRule.builder()
+                                    .hasAnyBit(PacketField.CONNECTION_STATE, FieldValue.u32(1))
+                                    .drop())));
         }
         conntrack = ConntrackNetlink.open(host.kernel());
     }
@@ -84,9 +90,6 @@ class ConntrackKernelTest {
                 .hasSize(1);
         assertThat(connections(local.withStatus(TrackedConnection.SEEN_REPLY, TrackedConnection.SEEN_REPLY)))
                 .isEmpty();
-        assertThat(connections(local.inZone(0).withMark(-1, 0))).hasSize(2);
-        assertThat(connections(local.inZone(1))).isEmpty();
-        assertThat(connections(local.withMark(1, 1))).isEmpty();
     }
 
     @Test

@@ -86,8 +86,8 @@ class GenericNetlinkTest {
         generic.family(NAME);
         kernel.register(NAME, 1, 4, NAME);
 
-        assertThat(generic.batch("batch", List.of(request(1), request(1))).isComplete())
-                .isTrue();
+        assertThat(generic.batch("batch", List.of(request(1), request(1))).failures())
+                .isEmpty();
         assertThat(kernel.requests).isEqualTo(2);
     }
 

@@ -120,7 +120,7 @@ class NftRuleKernelTest {
         Map<String, UnaryOperator<NftRule.Builder>> conditions = new LinkedHashMap<>();
         conditions.put("new", rule -> rule.isNew(true));
         conditions.put("established", rule -> rule.established(true));
-        conditions.put("invalid", rule -> rule.invalid(true));
+        conditions.put("invalid", rule -> rule.hasAnyBit(PacketField.CONNECTION_STATE, FieldValue.u32(1)));
         conditions.put("reply", rule -> rule.equal(PacketField.CONNECTION_DIRECTION, FieldValue.u8(1), true));
         conditions.put("answered", rule -> rule.anyBit(PacketField.CONNECTION_STATUS, FieldValue.u32(2), true));
         conditions.put("own", rule -> rule.equal(PacketField.DESTINATION_TYPE, FieldValue.u32(2), true));

@@ -114,8 +114,7 @@ class NftStatementsKernelTest {
         nft.commit(List.of(
                 TABLE.addCounterMap(PORTS),
                 TABLE.addCounter("matched"),
-                TABLE.addCounterElements(
-                        PORTS, Map.of(FieldValue.be16(1), "a", FieldValue.be16(2), "a", FieldValue.be16(3), "b"))));
+                addCounters(Map.of(FieldValue.be16(1), "a", FieldValue.be16(2), "a", FieldValue.be16(3), "b"))));
         append(NftRule.builder()
                 .countIn(PORTS.name(), PacketField.DESTINATION_PORT)
                 .count("matched"));
@@ -132,7 +131,7 @@ class NftStatementsKernelTest {
         Map<FieldValue, String> all = new HashMap<>();
         IntStream.rangeClosed(1, 50_000).forEach(port -> all.put(FieldValue.be16(port), "a"));
 
-        nft.commit(List.of(TABLE.addCounterMap(PORTS), TABLE.addCounterElements(PORTS, all)));
+        nft.commit(List.of(TABLE.addCounterMap(PORTS), addCounters(all)));
 
         append(NftRule.builder().countIn(PORTS.name(), PacketField.DESTINATION_PORT));
         send(1, 25_000, 50_000, 50_001);
@@ -222,5 +221,13 @@ class NftStatementsKernelTest {
         }
 
         assertThat(host.run("nft", "list", "table", "netdev", "seen")).contains("counter packets 1 ");
+    }
+
+    private static NftChange addCounters(Map<FieldValue, String> counters) {
+        return TABLE.addElements(
+                PORTS,
+                counters.entrySet().stream()
+                        .map(each -> NftElement.of(each.getKey()).toCounter(each.getValue()))
+                        .toList());
     }
 }

@@ -3,7 +3,6 @@ package io.fastdp.netlink.packet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
@@ -96,7 +95,6 @@ class PacketSocketsKernelTest {
             assertThat(left.send(queue)).isEqualTo(1);
 
             assertThat(left.unsent()).isEqualTo(1);
-            assertThat(left.lastSendError()).isEqualTo(Errno.EMSGSIZE);
             assertThat(Frames.collect(right, 1, frame -> Frames.etherType(frame) == Frames.EXPERIMENTAL))
                     .containsExactly(Frames.copy(memory.bytes(), 8000, 100));
         }
