@@ -2,6 +2,7 @@ package io.fastdp.odp;
 
 import static io.fastdp.odp.FlowKeyCodec.u16;
 import static io.fastdp.odp.uapi.OvsActionAttr.*;
+import static io.fastdp.odp.uapi.OvsKeyAttr.OVS_KEY_ATTR_TUNNEL;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
@@ -23,6 +24,98 @@ final class ActionCodec {
     static void putAll(List<Action> actions, AttributeWriter writer) {
         for (Action action : actions) {
             action.writeTo(writer);
+        }
+    }
+
+    /** Puts one whole attribute, and returns the writer. */
+    static AttributeWriter put(Action action, AttributeWriter to) {
+        return switch (action) {
+            case Action.Output output ->
+                to.u32(OVS_ACTION_ATTR_OUTPUT, output.port().value());
+            case Action.SetTunnel set -> to.nest(OVS_ACTION_ATTR_SET, nest -> putTunnel(set.tunnel(), nest));
+            case Action.Userspace userspace ->
+                to.nest(OVS_ACTION_ATTR_USERSPACE, nest -> putUserspace(userspace, nest));
+            case Action.Set set -> to.nest(OVS_ACTION_ATTR_SET, set.key()::writeTo);
+            case Action.SetMasked set -> to.nest(OVS_ACTION_ATTR_SET_MASKED, nest -> putMasked(set, nest));
+            case Action.PushVlan(int tpid, int tci) ->
+                to.nest(
+                        OVS_ACTION_ATTR_PUSH_VLAN,
+                        struct -> struct.putBe16(tpid).putBe16(tci));
+            case Action.PopVlan _ -> to.flag(OVS_ACTION_ATTR_POP_VLAN);
+            case Action.Sample sample -> to.nest(OVS_ACTION_ATTR_SAMPLE, nest -> putSample(sample, nest));
+            case Action.Recirc(int id) -> to.u32(OVS_ACTION_ATTR_RECIRC, id);
+            case Action.Hash(int algorithm, int basis) ->
+                to.nest(OVS_ACTION_ATTR_HASH, struct -> struct.putU32(algorithm).putU32(basis));
+            case Action.PushMpls(int entry, int etherType) ->
+                to.nest(
+                        OVS_ACTION_ATTR_PUSH_MPLS,
+                        struct -> struct.putBe32(entry).putBe16(etherType));
+            case Action.PopMpls(int etherType) -> to.be16(OVS_ACTION_ATTR_POP_MPLS, etherType);
+            case Action.AddMpls(int entry, int etherType, int flags) ->
+                to.nest(
+                        OVS_ACTION_ATTR_ADD_MPLS,
+                        struct -> struct.putBe32(entry).putBe16(etherType).putU16(flags));
+            case Action.Ct(Conntrack ct) -> to.nest(OVS_ACTION_ATTR_CT, nest -> ConntrackActionCodec.put(ct, nest));
+            case Action.Trunc(int maxLength) -> to.u32(OVS_ACTION_ATTR_TRUNC, maxLength);
+            case Action.PushEth(MacAddress src, MacAddress dst) ->
+                to.nest(OVS_ACTION_ATTR_PUSH_ETH, struct -> struct.putMac(src).putMac(dst));
+            case Action.PopEth _ -> to.flag(OVS_ACTION_ATTR_POP_ETH);
+            case Action.CtClear _ -> to.flag(OVS_ACTION_ATTR_CT_CLEAR);
+            case Action.PushNsh push -> to.nest(OVS_ACTION_ATTR_PUSH_NSH, push.header()::putPayload);
+            case Action.PopNsh _ -> to.flag(OVS_ACTION_ATTR_POP_NSH);
+            case Action.Meter(int id) -> to.u32(OVS_ACTION_ATTR_METER, id);
+            case Action.Clone clone -> putList(OVS_ACTION_ATTR_CLONE, clone.actions(), to);
+            case Action.CheckPacketLength check ->
+                to.nest(OVS_ACTION_ATTR_CHECK_PKT_LEN, nest -> putCheck(check, nest));
+            case Action.DecTtl dec ->
+                to.nest(OVS_ACTION_ATTR_DEC_TTL, nest -> putList(OVS_DEC_TTL_ATTR_ACTION, dec.ifExpired(), nest));
+            case Action.ExplicitDrop(int reason) -> to.u32(OVS_ACTION_ATTR_DROP, reason);
+            case Action.Psample sample -> to.nest(OVS_ACTION_ATTR_PSAMPLE, nest -> putPsample(sample, nest));
+            case Action.Unknown(int attribute, HexBytes payload) -> to.bytes(attribute, payload.toByteBuffer());
+        };
+    }
+
+    /** Puts a list of actions as one attribute. */
+    static AttributeWriter putList(int attribute, List<Action> actions, AttributeWriter to) {
+        return to.nest(attribute, nest -> putAll(actions, nest));
+    }
+
+    private static void putTunnel(TunnelKey tunnel, AttributeWriter nest) {
+        nest.nest(OVS_KEY_ATTR_TUNNEL, key -> TunnelKeyCodec.put(tunnel, key, true));
+    }
+
+    private static void putUserspace(Action.Userspace action, AttributeWriter nest) {
+        nest.u32(OVS_USERSPACE_ATTR_PID, action.portId());
+        if (!action.userData().isEmpty()) {
+            nest.bytes(OVS_USERSPACE_ATTR_USERDATA, action.userData().toByteBuffer());
+        }
+        action.egressTunnelPort().ifPresent(port -> nest.u32(OVS_USERSPACE_ATTR_EGRESS_TUN_PORT, port.value()));
+        if (action.withActions()) {
+            nest.flag(OVS_USERSPACE_ATTR_ACTIONS);
+        }
+    }
+
+    private static void putMasked(Action.SetMasked set, AttributeWriter nest) {
+        AttributeWriter both = new AttributeWriter();
+        both.putBytes(FlowKeyCodec.payload(set.key())).putBytes(FlowKeyCodec.payload(set.mask()));
+        nest.bytes(set.key().attribute(), both.toByteBuffer());
+    }
+
+    private static void putSample(Action.Sample sample, AttributeWriter nest) {
+        nest.u32(OVS_SAMPLE_ATTR_PROBABILITY, sample.probability());
+        putList(OVS_SAMPLE_ATTR_ACTIONS, sample.actions(), nest);
+    }
+
+    private static void putCheck(Action.CheckPacketLength check, AttributeWriter nest) {
+        nest.u16(OVS_CHECK_PKT_LEN_ATTR_PKT_LEN, check.length());
+        putList(OVS_CHECK_PKT_LEN_ATTR_ACTIONS_IF_GREATER, check.ifGreater(), nest);
+        putList(OVS_CHECK_PKT_LEN_ATTR_ACTIONS_IF_LESS_EQUAL, check.otherwise(), nest);
+    }
+
+    private static void putPsample(Action.Psample sample, AttributeWriter nest) {
+        nest.u32(OVS_PSAMPLE_ATTR_GROUP, sample.group());
+        if (!sample.cookie().isEmpty()) {
+            nest.bytes(OVS_PSAMPLE_ATTR_COOKIE, sample.cookie().toByteBuffer());
         }
     }
 
@@ -65,10 +158,10 @@ final class ActionCodec {
                     OVS_ACTION_ATTR_PUSH_MPLS,
                     OVS_ACTION_ATTR_PUSH_ETH,
                     OVS_ACTION_ATTR_ADD_MPLS -> struct(reader);
-            case OVS_ACTION_ATTR_SAMPLE,
-                    OVS_ACTION_ATTR_CLONE,
-                    OVS_ACTION_ATTR_CHECK_PKT_LEN,
-                    OVS_ACTION_ATTR_DEC_TTL -> branching(reader, depth + 1);
+            case OVS_ACTION_ATTR_SAMPLE -> sample(reader.nested(), depth + 1);
+            case OVS_ACTION_ATTR_CLONE -> new Action.Clone(readAll(reader.nested(), depth + 1));
+            case OVS_ACTION_ATTR_CHECK_PKT_LEN -> checkPacketLength(reader.nested(), depth + 1);
+            case OVS_ACTION_ATTR_DEC_TTL -> decTtl(reader.nested(), depth + 1);
             default -> new Action.Unknown(reader.type(), HexBytes.of(reader.buffer()));
         };
     }
@@ -94,15 +187,6 @@ final class ActionCodec {
                 net.order(ByteOrder.nativeOrder());
                 yield new Action.Hash(net.getInt(), net.getInt());
             }
-        };
-    }
-
-    private static Action branching(AttributeReader reader, int depth) {
-        return switch (reader.type()) {
-            case OVS_ACTION_ATTR_SAMPLE -> sample(reader.nested(), depth);
-            case OVS_ACTION_ATTR_CLONE -> new Action.Clone(readAll(reader.nested(), depth));
-            case OVS_ACTION_ATTR_CHECK_PKT_LEN -> checkPacketLength(reader.nested(), depth);
-            default -> decTtl(reader.nested(), depth);
         };
     }
 

@@ -2,6 +2,7 @@ package io.fastdp.odp;
 
 import static io.fastdp.odp.uapi.OvsActionAttr.*;
 
+import io.fastdp.netlink.MacAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,31 +28,42 @@ final class ActionFormatter {
     }
 
     private String format(Action action) {
-        if (action instanceof Action.Output output) {
-            return ports.format(output.port());
-        }
-        if (action instanceof Action.SetTunnel set) {
-            return "set(tunnel(" + new TunnelText(true).format(set.tunnel(), Optional.empty()) + "))";
-        }
-        if (action instanceof Action.Set set) {
-            return "set(" + keys.format(set.key()) + ")";
-        }
-        if (action instanceof Action.SetMasked set) {
-            return "set(" + keys.format(set.key(), set.mask()) + ")";
-        }
-        if (action instanceof Action.Userspace userspace) {
-            return userspace(userspace);
-        }
-        if (action instanceof Action.Ct ct) {
-            return ConntrackText.format(ct.conntrack());
-        }
-        if (action instanceof Action.Sample
-                || action instanceof Action.Clone
-                || action instanceof Action.CheckPacketLength
-                || action instanceof Action.DecTtl) {
-            return branching(action);
-        }
-        return simple(action);
+        return switch (action) {
+            case Action.Output(VportNumber port) -> ports.format(port);
+            case Action.SetTunnel(TunnelKey tunnel) ->
+                "set(tunnel(" + new TunnelText(true).format(tunnel, Optional.empty()) + "))";
+            case Action.Set(FlowKey key) -> "set(" + keys.format(key) + ")";
+            case Action.SetMasked(FlowKey key, FlowKey mask) -> "set(" + keys.format(key, mask) + ")";
+            case Action.Userspace userspace -> userspace(userspace);
+            case Action.Ct(Conntrack ct) -> ConntrackText.format(ct);
+            case Action.CtClear _ -> "ct_clear";
+            case Action.Sample sample -> sample(sample);
+            case Action.Clone clone -> "clone(" + format(clone.actions()) + ")";
+            case Action.CheckPacketLength check ->
+                "check_pkt_len(size=" + check.length() + ",gt(" + format(check.ifGreater()) + "),le("
+                        + format(check.otherwise()) + "))";
+            case Action.DecTtl dec -> "dec_ttl(le_1(" + format(dec.ifExpired()) + "))";
+            case Action.PushVlan push -> pushVlan(push);
+            case Action.PopVlan _ -> "pop_vlan";
+            case Action.Recirc(int id) -> "recirc(" + KeyField.hex(Integer.toUnsignedLong(id)) + ")";
+            case Action.Hash hash -> hash(hash);
+            case Action.PushMpls(int entry, int etherType) -> "push_mpls(" + mpls(entry, etherType) + ")";
+            case Action.PopMpls(int etherType) -> "pop_mpls(eth_type=0x" + Integer.toHexString(etherType) + ")";
+            case Action.AddMpls(int entry, int etherType, int flags) ->
+                "add_mpls(" + mpls(entry, etherType) + (flags == 0 ? "" : ",flags=0x" + Integer.toHexString(flags))
+                        + ")";
+            case Action.Trunc(int maxLength) -> "trunc(" + Integer.toUnsignedString(maxLength) + ")";
+            case Action.Meter(int id) -> "meter(" + Integer.toUnsignedString(id) + ")";
+            case Action.ExplicitDrop(int reason) -> "drop(reason=" + Integer.toUnsignedString(reason) + ")";
+            case Action.PushEth(MacAddress src, MacAddress dst) -> "push_eth(src=" + src + ",dst=" + dst + ")";
+            case Action.PopEth _ -> "pop_eth";
+            case Action.PushNsh(FlowKey.Nsh header) -> "push_nsh(0x" + header.attributes() + ")";
+            case Action.PopNsh _ -> "pop_nsh";
+            case Action.Psample(int group, HexBytes cookie) ->
+                "psample(group=" + Integer.toUnsignedString(group) + (cookie.isEmpty() ? "" : ",cookie=0x" + cookie)
+                        + ")";
+            case Action.Unknown(int attribute, HexBytes payload) -> "action" + attribute + "(0x" + payload + ")";
+        };
     }
 
     private String userspace(Action.Userspace action) {
@@ -67,62 +79,13 @@ final class ActionFormatter {
         return text.append(')').toString();
     }
 
-    private String branching(Action action) {
-        if (action instanceof Action.Sample sample) {
-            double percent = 100.0 * Integer.toUnsignedLong(sample.probability()) / SAMPLE_ALL;
-            return String.format(Locale.ROOT, "sample(sample=%.1f%%,actions(%s))", percent, format(sample.actions()));
-        }
-        if (action instanceof Action.Clone clone) {
-            return "clone(" + format(clone.actions()) + ")";
-        }
-        if (action instanceof Action.CheckPacketLength check) {
-            return "check_pkt_len(size=" + check.length() + ",gt(" + format(check.ifGreater()) + "),le("
-                    + format(check.otherwise()) + "))";
-        }
-        return "dec_ttl(le_1(" + format(((Action.DecTtl) action).ifExpired()) + "))";
+    private String sample(Action.Sample sample) {
+        double percent = 100.0 * Integer.toUnsignedLong(sample.probability()) / SAMPLE_ALL;
+        return String.format(Locale.ROOT, "sample(sample=%.1f%%,actions(%s))", percent, format(sample.actions()));
     }
 
-    private String simple(Action action) {
-        return switch (action.attribute()) {
-            case OVS_ACTION_ATTR_PUSH_VLAN -> pushVlan((Action.PushVlan) action);
-            case OVS_ACTION_ATTR_POP_VLAN -> "pop_vlan";
-            case OVS_ACTION_ATTR_RECIRC ->
-                "recirc(" + KeyField.hex(Integer.toUnsignedLong(((Action.Recirc) action).id())) + ")";
-            case OVS_ACTION_ATTR_HASH -> hash((Action.Hash) action);
-            case OVS_ACTION_ATTR_PUSH_MPLS -> {
-                Action.PushMpls push = (Action.PushMpls) action;
-                yield "push_mpls(" + MplsText.format(push.entry(), -1) + ",eth_type=0x"
-                        + Integer.toHexString(push.etherType()) + ")";
-            }
-            case OVS_ACTION_ATTR_POP_MPLS ->
-                "pop_mpls(eth_type=0x" + Integer.toHexString(((Action.PopMpls) action).etherType()) + ")";
-            case OVS_ACTION_ATTR_ADD_MPLS -> {
-                Action.AddMpls add = (Action.AddMpls) action;
-                String flags = add.flags() == 0 ? "" : ",flags=0x" + Integer.toHexString(add.flags());
-                yield "add_mpls(" + MplsText.format(add.entry(), -1) + ",eth_type=0x"
-                        + Integer.toHexString(add.etherType()) + flags + ")";
-            }
-            case OVS_ACTION_ATTR_TRUNC ->
-                "trunc(" + Integer.toUnsignedString(((Action.Trunc) action).maxLength()) + ")";
-            case OVS_ACTION_ATTR_METER -> "meter(" + Integer.toUnsignedString(((Action.Meter) action).id()) + ")";
-            case OVS_ACTION_ATTR_DROP ->
-                "drop(reason=" + Integer.toUnsignedString(((Action.ExplicitDrop) action).reason()) + ")";
-            case OVS_ACTION_ATTR_CT_CLEAR -> "ct_clear";
-            case OVS_ACTION_ATTR_POP_ETH -> "pop_eth";
-            case OVS_ACTION_ATTR_POP_NSH -> "pop_nsh";
-            case OVS_ACTION_ATTR_PUSH_NSH ->
-                "push_nsh(0x" + ((Action.PushNsh) action).header().attributes() + ")";
-            case OVS_ACTION_ATTR_PUSH_ETH -> {
-                Action.PushEth push = (Action.PushEth) action;
-                yield "push_eth(src=" + push.src() + ",dst=" + push.dst() + ")";
-            }
-            case OVS_ACTION_ATTR_PSAMPLE -> {
-                Action.Psample sample = (Action.Psample) action;
-                String cookie = sample.cookie().isEmpty() ? "" : ",cookie=0x" + sample.cookie();
-                yield "psample(group=" + Integer.toUnsignedString(sample.group()) + cookie + ")";
-            }
-            default -> "action" + action.attribute() + "(0x" + ((Action.Unknown) action).payload() + ")";
-        };
+    private static String mpls(int entry, int etherType) {
+        return MplsText.format(entry, -1) + ",eth_type=0x" + Integer.toHexString(etherType);
     }
 
     private static String pushVlan(Action.PushVlan push) {

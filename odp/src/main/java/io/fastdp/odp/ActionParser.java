@@ -67,12 +67,6 @@ final class ActionParser {
             case "sample" -> sample(cursor);
             case "check_pkt_len" -> checkPacketLength(cursor);
             case "dec_ttl" -> new Action.DecTtl(nested("le_1", cursor));
-            default -> parseRare(name, cursor);
-        };
-    }
-
-    private static Action parseRare(String name, TextCursor cursor) {
-        return switch (name) {
             case "push_mpls" -> {
                 int entry = MplsText.parse(cursor)[0];
                 yield new Action.PushMpls(entry, etherType(cursor));

@@ -93,7 +93,6 @@ public final class Datapaths {
     public boolean delete(DatapathIndex dp) throws NetlinkException {
         String operation = "delete datapath " + dp;
         var request = OvsRequests.datapath(OVS_CMD_DEL, 0, dp, attributes -> {});
-        return NetlinkCalls.ifPresent(() -> netlink.request(operation, request), Errno.ENODEV)
-                .isPresent();
+        return NetlinkCalls.attempt(() -> netlink.request(operation, request), Errno.ENODEV);
     }
 }

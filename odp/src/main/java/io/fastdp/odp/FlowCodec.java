@@ -22,7 +22,7 @@ final class FlowCodec {
         writer.nest(OVS_FLOW_ATTR_KEY, flow.match()::writeKey);
         flow.ufid().ifPresent(ufid -> putUfid(ufid, writer));
         writer.nest(OVS_FLOW_ATTR_MASK, flow.match()::writeMask);
-        writer.nest(OVS_FLOW_ATTR_ACTIONS, nest -> ActionCodec.putAll(flow.actions(), nest));
+        ActionCodec.putList(OVS_FLOW_ATTR_ACTIONS, flow.actions(), writer);
     }
 
     static void putUfid(Ufid ufid, AttributeWriter writer) {

@@ -142,10 +142,7 @@ public sealed interface FlowKey {
 
         @Override
         public void putPayload(AttributeWriter writer) {
-            long source = src.toLong();
-            long destination = dst.toLong();
-            writer.putBe16((int) (source >>> 32)).putBe32((int) source);
-            writer.putBe16((int) (destination >>> 32)).putBe32((int) destination);
+            writer.putMac(src).putMac(dst);
         }
 
         @Override
@@ -277,11 +274,8 @@ public sealed interface FlowKey {
         @Override
         public void putPayload(AttributeWriter writer) {
             writer.putBytes(sip.getAddress()).putBytes(tip.getAddress()).putBe16(op);
-            writer.putBe16((int) (sha.toLong() >>> 32)).putBe32((int) sha.toLong());
             // The struct ends in two bytes of pad that the kernel insists on.
-            writer.putBe16((int) (tha.toLong() >>> 32))
-                    .putBe32((int) tha.toLong())
-                    .putU16(0);
+            writer.putMac(sha).putMac(tha).putU16(0);
         }
     }
 
@@ -294,9 +288,7 @@ public sealed interface FlowKey {
 
         @Override
         public void putPayload(AttributeWriter writer) {
-            writer.putBytes(target.getAddress());
-            writer.putBe16((int) (sll.toLong() >>> 32)).putBe32((int) sll.toLong());
-            writer.putBe16((int) (tll.toLong() >>> 32)).putBe32((int) tll.toLong());
+            writer.putBytes(target.getAddress()).putMac(sll).putMac(tll);
         }
     }
 
@@ -362,7 +354,7 @@ public sealed interface FlowKey {
         }
     }
 
-    /** State of the connection, bits {@code OVS_CS_F_…}. */
+    /** State of the connection, bits {@code OVS_CS_F_…} of linux/openvswitch.h. */
     record CtState(int bits) implements Word32 {
         @Override
         public int attribute() {

@@ -4,8 +4,12 @@ import static io.fastdp.odp.uapi.OvsKeyAttr.*;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.MalformedMessageException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -52,8 +56,20 @@ final class FlowKeyCodec {
             case OVS_KEY_ATTR_ETHERNET -> new FlowKey.Ethernet(MacAddress.read(net), MacAddress.read(net));
             case OVS_KEY_ATTR_VLAN -> new FlowKey.Vlan(u16(net));
             case OVS_KEY_ATTR_ETHERTYPE -> new FlowKey.EtherType(u16(net));
-            case OVS_KEY_ATTR_ARP, OVS_KEY_ATTR_ND, OVS_KEY_ATTR_IPV4, OVS_KEY_ATTR_IPV6 -> network(type, net);
-            case OVS_KEY_ATTR_TCP, OVS_KEY_ATTR_UDP, OVS_KEY_ATTR_SCTP, OVS_KEY_ATTR_TCP_FLAGS -> transport(type, net);
+            case OVS_KEY_ATTR_IPV4 -> new FlowKey.Ipv4(ipv4(net), ipv4(net), u8(net), u8(net), u8(net), u8(net));
+            case OVS_KEY_ATTR_IPV6 ->
+                new FlowKey.Ipv6(ipv6(net), ipv6(net), net.getInt(), u8(net), u8(net), u8(net), u8(net));
+            case OVS_KEY_ATTR_ARP ->
+                new FlowKey.Arp(ipv4(net), ipv4(net), u16(net), MacAddress.read(net), MacAddress.read(net));
+            case OVS_KEY_ATTR_ND -> new FlowKey.Nd(ipv6(net), MacAddress.read(net), MacAddress.read(net));
+            case OVS_KEY_ATTR_TCP -> new FlowKey.Tcp(u16(net), u16(net));
+            case OVS_KEY_ATTR_UDP -> new FlowKey.Udp(u16(net), u16(net));
+            case OVS_KEY_ATTR_SCTP -> new FlowKey.Sctp(u16(net), u16(net));
+            case OVS_KEY_ATTR_TCP_FLAGS -> new FlowKey.TcpFlags(u16(net));
+            case OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV4 ->
+                new FlowKey.CtTupleIpv4(ipv4(net), ipv4(net), u16(net), u16(net), u8(net));
+            case OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV6 ->
+                new FlowKey.CtTupleIpv6(ipv6(net), ipv6(net), u16(net), u16(net), u8(net));
             case OVS_KEY_ATTR_ICMP -> new FlowKey.Icmp(u8(net), u8(net));
             case OVS_KEY_ATTR_ICMPV6 -> new FlowKey.Icmpv6(u8(net), u8(net));
             case OVS_KEY_ATTR_TUNNEL -> new FlowKey.Tunnel(TunnelKeyCodec.read(payload));
@@ -74,51 +90,8 @@ final class FlowKeyCodec {
             case OVS_KEY_ATTR_CT_ZONE -> new FlowKey.CtZone(u16(host));
             case OVS_KEY_ATTR_CT_MARK -> new FlowKey.CtMark(host.getInt());
             case OVS_KEY_ATTR_CT_LABELS -> new FlowKey.CtLabels(HexBytes.of(host));
-            case OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV4 -> {
-                ByteBuffer net = host.order(ByteOrder.BIG_ENDIAN);
-                yield new FlowKey.CtTupleIpv4(
-                        InetAddresses.ipv4(net), InetAddresses.ipv4(net), u16(net), u16(net), u8(net));
-            }
-            case OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV6 -> {
-                ByteBuffer net = host.order(ByteOrder.BIG_ENDIAN);
-                yield new FlowKey.CtTupleIpv6(
-                        InetAddresses.ipv6(net), InetAddresses.ipv6(net), u16(net), u16(net), u8(net));
-            }
             case OVS_KEY_ATTR_IPV6_EXTHDRS -> new FlowKey.Ipv6ExtHdrs(u16(host));
             default -> new FlowKey.Unknown(type, HexBytes.of(host));
-        };
-    }
-
-    private static FlowKey network(int type, ByteBuffer net) {
-        return switch (type) {
-            case OVS_KEY_ATTR_IPV4 ->
-                new FlowKey.Ipv4(InetAddresses.ipv4(net), InetAddresses.ipv4(net), u8(net), u8(net), u8(net), u8(net));
-            case OVS_KEY_ATTR_IPV6 ->
-                new FlowKey.Ipv6(
-                        InetAddresses.ipv6(net),
-                        InetAddresses.ipv6(net),
-                        net.getInt(),
-                        u8(net),
-                        u8(net),
-                        u8(net),
-                        u8(net));
-            case OVS_KEY_ATTR_ARP ->
-                new FlowKey.Arp(
-                        InetAddresses.ipv4(net),
-                        InetAddresses.ipv4(net),
-                        u16(net),
-                        MacAddress.read(net),
-                        MacAddress.read(net));
-            default -> new FlowKey.Nd(InetAddresses.ipv6(net), MacAddress.read(net), MacAddress.read(net));
-        };
-    }
-
-    private static FlowKey transport(int type, ByteBuffer net) {
-        return switch (type) {
-            case OVS_KEY_ATTR_TCP -> new FlowKey.Tcp(u16(net), u16(net));
-            case OVS_KEY_ATTR_UDP -> new FlowKey.Udp(u16(net), u16(net));
-            case OVS_KEY_ATTR_SCTP -> new FlowKey.Sctp(u16(net), u16(net));
-            default -> new FlowKey.TcpFlags(u16(net));
         };
     }
 
@@ -176,6 +149,20 @@ final class FlowKeyCodec {
 
     static int u16(ByteBuffer from) {
         return Short.toUnsignedInt(from.getShort());
+    }
+
+    private static Inet4Address ipv4(ByteBuffer from) {
+        return (Inet4Address) address(from, 4);
+    }
+
+    private static Inet6Address ipv6(ByteBuffer from) {
+        return (Inet6Address) address(from, 16);
+    }
+
+    private static InetAddress address(ByteBuffer from, int length) {
+        byte[] bytes = new byte[length];
+        from.get(bytes);
+        return IpAddresses.exact(bytes);
     }
 
     /** The payload of a key as bytes of its own. */
@@ -237,17 +224,13 @@ final class FlowKeyCodec {
 
     /** The mask of this kind that matches anything. */
     static FlowKey zero(FlowKey key) {
-        if (key instanceof FlowKey.Tunnel) {
-            return new FlowKey.Tunnel(TunnelKey.NONE);
-        }
-        if (key instanceof FlowKey.Encap encap) {
-            return new FlowKey.Encap(
-                    encap.keys().stream().map(FlowKeyCodec::zero).toList());
-        }
-        if (key instanceof FlowKey.Nsh nsh) {
-            return new FlowKey.Nsh(NestedAttributeBytes.filled(nsh.attributes(), (byte) 0));
-        }
-        return filled(key, (byte) 0);
+        return switch (key) {
+            case FlowKey.Tunnel _ -> new FlowKey.Tunnel(TunnelKey.NONE);
+            case FlowKey.Encap(List<FlowKey> keys) ->
+                new FlowKey.Encap(keys.stream().map(FlowKeyCodec::zero).toList());
+            case FlowKey.Nsh nsh -> new FlowKey.Nsh(NestedAttributeBytes.filled(nsh.attributes(), (byte) 0));
+            default -> filled(key, (byte) 0);
+        };
     }
 
     private static FlowKey filled(FlowKey key, byte with) {

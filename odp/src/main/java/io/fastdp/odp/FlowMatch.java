@@ -146,7 +146,7 @@ public record FlowMatch(List<Field> fields) {
             if (field.mask() instanceof FlowKey.InPort) {
                 kept.add(reusing(field, new Field(field.key(), new FlowKey.InPort(VportNumber.EXACT))));
             } else if (field.key() instanceof FlowKey.Encap) {
-                kept.add(normalisedEncap(field));
+                kept.add(encapsulated(field).normalised().toEncap());
             } else {
                 FlowKey mask = field.mask() instanceof FlowKey.Arp arp ? FlowKeyCodec.arpBits(arp) : field.mask();
                 kept.add(reusing(field, new Field(FlowKeyCodec.masked(field.key(), mask), mask)));
@@ -171,11 +171,11 @@ public record FlowMatch(List<Field> fields) {
         return new FlowMatch(fields);
     }
 
-    private static Field normalisedEncap(Field field) {
-        FlowMatch inner = encapsulated(field).normalised();
+    /** This match as the field for the headers after a VLAN tag; the inverse of {@link #encapsulated}. */
+    Field toEncap() {
         return new Field(
-                new FlowKey.Encap(inner.fields.stream().map(Field::key).toList()),
-                new FlowKey.Encap(inner.fields.stream().map(Field::mask).toList()));
+                new FlowKey.Encap(fields.stream().map(Field::key).toList()),
+                new FlowKey.Encap(fields.stream().map(Field::mask).toList()));
     }
 
     /** The match on the headers after the VLAN tag, from a field whose key is {@link FlowKey.Encap}. */

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -122,15 +121,6 @@ public final class FlowText {
         return List.copyOf(parseWhole(text, new ActionParser(ports)::parse));
     }
 
-    /**
-     * Reads a line of a dump, brief or verbose.
-     *
-     * @throws FlowTextException if the text is anything else
-     */
-    public Flow parseFlow(String line) {
-        return parseWhole(line, this::parseFlow);
-    }
-
     private static <T> T parseWhole(String text, Function<TextCursor, T> parser) {
         TextCursor cursor = new TextCursor(text);
         try {
@@ -142,68 +132,5 @@ public final class FlowText {
         } catch (MalformedMessageException e) {
             throw cursor.failure(String.valueOf(e.getMessage()));
         }
-    }
-
-    private Flow parseFlow(TextCursor cursor) {
-        Optional<Ufid> ufid = Optional.empty();
-        if (cursor.accept("ufid:")) {
-            ufid = Optional.of(ufid(cursor));
-            cursor.expect(", ");
-        }
-        FlowMatch match = new KeyParser(ports).parseMatch(cursor);
-        long packets = 0;
-        long bytes = 0;
-        int tcpFlags = 0;
-        Optional<Duration> used = Optional.empty();
-        List<Action> actions = List.of();
-        while (cursor.accept(", ")) {
-            if (cursor.accept("packets:")) {
-                packets = cursor.number();
-            } else if (cursor.accept("bytes:")) {
-                bytes = cursor.number();
-            } else if (cursor.accept("used:")) {
-                used = used(cursor);
-            } else if (cursor.accept("flags:")) {
-                tcpFlags = tcpFlags(cursor);
-            } else if (cursor.accept("actions:")) {
-                actions = new ActionParser(ports).parse(cursor);
-            } else {
-                // Skips attributes that are not part of the flow (dp:ovs, offloaded:yes, ...).
-                cursor.word(":,");
-                cursor.expect(":");
-                cursor.until(",");
-            }
-        }
-        return new Flow(match, actions, ufid, new FlowStats(packets, bytes, tcpFlags, used));
-    }
-
-    private static Ufid ufid(TextCursor cursor) {
-        String text = cursor.word(",");
-        return cursor.checked(() -> Ufid.parse(text));
-    }
-
-    private Optional<Duration> used(TextCursor cursor) {
-        if (cursor.accept("never")) {
-            return Optional.empty();
-        }
-        String seconds = cursor.word("s,");
-        if (!seconds.matches("-?[0-9]{1,12}\\.[0-9]{3}")) {
-            throw cursor.failure("'" + seconds + "' is not a time in seconds");
-        }
-        cursor.expect("s");
-        return Optional.of(
-                now.minusMillis(new BigDecimal(seconds).movePointRight(3).longValueExact()));
-    }
-
-    private static int tcpFlags(TextCursor cursor) {
-        int flags = 0;
-        for (char letter : cursor.word(",").toCharArray()) {
-            int index = TCP_FLAGS.indexOf(letter);
-            if (index < 0) {
-                throw cursor.failure("'" + letter + "' is not a TCP flag");
-            }
-            flags |= TCP_FLAG_BITS[index];
-        }
-        return flags;
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Installs, dumps and deletes the flows of Open vSwitch datapaths (family {@code ovs_flow}). Thread-safe.
@@ -80,11 +81,19 @@ public final class Flows {
     }
 
     private static List<GenericRequest> requests(int command, DatapathIndex dp, List<FlowPut> flows) {
-        List<GenericRequest> requests = new ArrayList<>(flows.size());
-        for (FlowPut flow : flows) {
-            requests.add(OvsRequests.flow(command, 0, dp, attributes -> FlowCodec.put(flow, attributes)));
-        }
-        return requests;
+        return flows.stream().map(flow -> request(command, dp, flow)).toList();
+    }
+
+    private static GenericRequest request(int command, DatapathIndex dp, FlowPut flow) {
+        return OvsRequests.flow(command, 0, dp, attributes -> FlowCodec.put(flow, attributes));
+    }
+
+    private static GenericRequest byUfid(int command, DatapathIndex dp, Ufid ufid) {
+        return OvsRequests.flow(command, 0, dp, attributes -> FlowCodec.putUfid(ufid, attributes));
+    }
+
+    private static GenericRequest byKey(int command, DatapathIndex dp, FlowMatch match) {
+        return OvsRequests.flow(command, 0, dp, attributes -> attributes.nest(OVS_FLOW_ATTR_KEY, match::writeKey));
     }
 
     /**
@@ -93,17 +102,12 @@ public final class Flows {
      * @return those refused; {@link FlowFailure.Reason#ABSENT} if there is no such flow
      */
     public List<FlowFailure> delete(DatapathIndex dp, List<Ufid> ufids) throws NetlinkException {
-        List<GenericRequest> requests = new ArrayList<>(ufids.size());
-        for (Ufid ufid : ufids) {
-            requests.add(OvsRequests.flow(OVS_CMD_DEL, 0, dp, attributes -> FlowCodec.putUfid(ufid, attributes)));
-        }
-        return delete(dp, requests);
+        return deleteAll(dp, ufids.stream().map(ufid -> byUfid(OVS_CMD_DEL, dp, ufid)));
     }
 
-    private List<FlowFailure> delete(DatapathIndex dp, Iterable<GenericRequest> requests) throws NetlinkException {
-        List<GenericRequest> all = new ArrayList<>();
-        requests.forEach(all::add);
-        return FlowFailure.of(netlink.batch("delete flows of datapath " + dp, all), FlowFailure.Reason.ABSENT);
+    private List<FlowFailure> deleteAll(DatapathIndex dp, Stream<GenericRequest> requests) throws NetlinkException {
+        return FlowFailure.of(
+                netlink.batch("delete flows of datapath " + dp, requests.toList()), FlowFailure.Reason.ABSENT);
     }
 
     /**
@@ -112,12 +116,7 @@ public final class Flows {
      * @return those refused; {@link FlowFailure.Reason#ABSENT} if there is no such flow
      */
     public List<FlowFailure> deleteByMatch(DatapathIndex dp, List<FlowMatch> matches) throws NetlinkException {
-        List<GenericRequest> requests = new ArrayList<>(matches.size());
-        for (FlowMatch match : matches) {
-            requests.add(OvsRequests.flow(
-                    OVS_CMD_DEL, 0, dp, attributes -> attributes.nest(OVS_FLOW_ATTR_KEY, match::writeKey)));
-        }
-        return delete(dp, requests);
+        return deleteAll(dp, matches.stream().map(match -> byKey(OVS_CMD_DEL, dp, match)));
     }
 
     /**
@@ -133,15 +132,9 @@ public final class Flows {
         List<GenericRequest> requests = new ArrayList<>(2 * flows.size());
         for (Flow flow : flows) {
             FlowPut put = new FlowPut(flow.match().installable(), flow.actions(), identity.apply(flow));
-            requests.add(OvsRequests.flow(
-                    OVS_CMD_DEL,
-                    0,
-                    dp,
-                    attributes -> flow.ufid()
-                            .ifPresentOrElse(
-                                    ufid -> FlowCodec.putUfid(ufid, attributes),
-                                    () -> attributes.nest(OVS_FLOW_ATTR_KEY, flow.match()::writeKey))));
-            requests.add(OvsRequests.flow(OVS_CMD_NEW, 0, dp, attributes -> FlowCodec.put(put, attributes)));
+            Optional<Ufid> old = flow.ufid();
+            requests.add(old.isPresent() ? byUfid(OVS_CMD_DEL, dp, old.get()) : byKey(OVS_CMD_DEL, dp, flow.match()));
+            requests.add(request(OVS_CMD_NEW, dp, put));
         }
         return FlowFailure.of(netlink.batch("identify flows of datapath " + dp, requests), FlowFailure.Reason.OVERLAP)
                 .stream()
@@ -221,17 +214,12 @@ public final class Flows {
 
     /** The flow with this UFID, if there is one. */
     public Optional<Flow> get(DatapathIndex dp, Ufid ufid) throws NetlinkException {
-        String operation = "get flow " + ufid + " of datapath " + dp;
-        return get(operation, OvsRequests.flow(OVS_CMD_GET, 0, dp, attributes -> FlowCodec.putUfid(ufid, attributes)));
+        return get("get flow " + ufid + " of datapath " + dp, byUfid(OVS_CMD_GET, dp, ufid));
     }
 
     /** The flow without UFID that was installed with exactly this key, if there is one. */
     public Optional<Flow> get(DatapathIndex dp, FlowMatch match) throws NetlinkException {
-        String operation = "get flow " + match + " of datapath " + dp;
-        return get(
-                operation,
-                OvsRequests.flow(
-                        OVS_CMD_GET, 0, dp, attributes -> attributes.nest(OVS_FLOW_ATTR_KEY, match::writeKey)));
+        return get("get flow " + match + " of datapath " + dp, byKey(OVS_CMD_GET, dp, match));
     }
 
     private Optional<Flow> get(String operation, GenericRequest request) throws NetlinkException {

@@ -54,48 +54,30 @@ final class KeyFormatter {
         if (!fields.isEmpty()) {
             return fields(fields, FlowKeyCodec.payload(key), FlowKeyCodec.payload(mask));
         }
-        if (key instanceof FlowKey.InPort in) {
-            int bits = ((FlowKey.InPort) mask).bits();
-            return bits == -1 ? ports.format(in.port()) : in.port() + "/" + hex(Integer.toUnsignedLong(bits));
-        }
-        if (key instanceof FlowKey.CtState state) {
-            return ctState(state.bits(), ((FlowKey.CtState) mask).bits());
-        }
-        if (key instanceof FlowKey.Word32 word) {
-            return scalar(word.bits(), ((FlowKey.Word32) mask).bits(), -1);
-        }
-        if (key instanceof FlowKey.EtherType type) {
-            return etherType(type.value(), ((FlowKey.EtherType) mask).value());
-        }
-        if (key instanceof FlowKey.Tunnel tunnel) {
-            return new TunnelText(verbose).format(tunnel.tunnel(), Optional.of(((FlowKey.Tunnel) mask).tunnel()));
-        }
-        if (key instanceof FlowKey.Encap) {
-            return format(FlowMatch.encapsulated(new FlowMatch.Field(key, mask)));
-        }
-        return rare(key, mask);
+        return switch (key) {
+            case FlowKey.InPort(VportNumber port) -> inPort(port, ((FlowKey.InPort) mask).bits());
+            case FlowKey.CtState(int bits) -> ctState(bits, ((FlowKey.CtState) mask).bits());
+            case FlowKey.Word32 word -> scalar(word.bits(), ((FlowKey.Word32) mask).bits(), -1);
+            case FlowKey.EtherType(int type) -> etherType(type, ((FlowKey.EtherType) mask).value());
+            case FlowKey.Tunnel(TunnelKey tunnel) ->
+                new TunnelText(verbose).format(tunnel, Optional.of(((FlowKey.Tunnel) mask).tunnel()));
+            case FlowKey.Encap _ -> format(FlowMatch.encapsulated(new FlowMatch.Field(key, mask)));
+            case FlowKey.TcpFlags(int bits) -> tcpFlags(bits, ((FlowKey.TcpFlags) mask).bits());
+            case FlowKey.CtZone(int zone) -> scalar(zone, ((FlowKey.CtZone) mask).zone(), 0xffff);
+            case FlowKey.CtLabels labels ->
+                labels(labels) + (mask.equals(labels.exactMask()) ? "" : "/" + labels((FlowKey.CtLabels) mask));
+            case FlowKey.Vlan(int tci) -> vlan(tci, ((FlowKey.Vlan) mask).tci());
+            case FlowKey.Mpls mpls -> MplsText.format(mpls, (FlowKey.Mpls) mask);
+            default -> spaced(FlowKeyCodec.payload(key)) + "/" + spaced(FlowKeyCodec.payload(mask));
+        };
     }
 
-    private String rare(FlowKey key, FlowKey mask) {
-        if (key instanceof FlowKey.TcpFlags flags) {
-            int bits = ((FlowKey.TcpFlags) mask).bits();
-            return (bits & TCP_FLAG_BITS) == TCP_FLAG_BITS
-                    ? FlagText.TCP.exact(flags.bits())
-                    : FlagText.TCP.masked(flags.bits(), bits);
-        }
-        if (key instanceof FlowKey.CtZone zone) {
-            return scalar(zone.zone(), ((FlowKey.CtZone) mask).zone(), 0xffff);
-        }
-        if (key instanceof FlowKey.CtLabels labels) {
-            return labels(labels) + (isFull(mask) ? "" : "/" + labels((FlowKey.CtLabels) mask));
-        }
-        if (key instanceof FlowKey.Vlan vlan) {
-            return vlan(vlan.tci(), ((FlowKey.Vlan) mask).tci());
-        }
-        if (key instanceof FlowKey.Mpls mpls) {
-            return MplsText.format(mpls, (FlowKey.Mpls) mask);
-        }
-        return spaced(FlowKeyCodec.payload(key)) + "/" + spaced(FlowKeyCodec.payload(mask));
+    private String inPort(VportNumber port, int mask) {
+        return mask == -1 ? ports.format(port) : port + "/" + hex(Integer.toUnsignedLong(mask));
+    }
+
+    private static String tcpFlags(int bits, int mask) {
+        return (mask & TCP_FLAG_BITS) == TCP_FLAG_BITS ? FlagText.TCP.exact(bits) : FlagText.TCP.masked(bits, mask);
     }
 
     private static String spaced(byte[] bytes) {
@@ -139,15 +121,6 @@ final class KeyFormatter {
         }
         BigInteger number = new BigInteger(1, bytes);
         return number.signum() == 0 ? "0" : "0x" + number.toString(16);
-    }
-
-    private static boolean isFull(FlowKey mask) {
-        for (byte b : FlowKeyCodec.payload(mask)) {
-            if (b != -1) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** VLAN control information; the bit that says that there is a tag is shown if it is not set. */

@@ -66,7 +66,7 @@ final class KeyParser {
 
     private FlowMatch.Field parseSimple(int attribute, TextCursor cursor) {
         return switch (attribute) {
-            case OVS_KEY_ATTR_ENCAP -> parseEncap(cursor);
+            case OVS_KEY_ATTR_ENCAP -> parseMatch(cursor).toEncap();
             case OVS_KEY_ATTR_IN_PORT -> {
                 VportNumber port = ports.parse(cursor, cursor.word("/)"));
                 int mask = cursor.accept("/") ? cursor.number(32) : -1;
@@ -93,13 +93,6 @@ final class KeyParser {
             }
             default -> parseNumber(attribute, cursor);
         };
-    }
-
-    private FlowMatch.Field parseEncap(TextCursor cursor) {
-        List<FlowMatch.Field> inner = parseMatch(cursor).fields();
-        return new FlowMatch.Field(
-                new FlowKey.Encap(inner.stream().map(FlowMatch.Field::key).toList()),
-                new FlowKey.Encap(inner.stream().map(FlowMatch.Field::mask).toList()));
     }
 
     private static FlowMatch.Field parseNumber(int attribute, TextCursor cursor) {

@@ -50,7 +50,7 @@ public final class Packets {
     private static void put(PacketOut packet, AttributeWriter attributes) {
         attributes.bytes(OVS_PACKET_ATTR_PACKET, packet.frame());
         attributes.nest(OVS_PACKET_ATTR_KEY, packet.key()::writeTo);
-        attributes.nest(OVS_PACKET_ATTR_ACTIONS, nest -> ActionCodec.putAll(packet.actions(), nest));
+        ActionCodec.putList(OVS_PACKET_ATTR_ACTIONS, packet.actions(), attributes);
         packet.hash().ifPresent(hash -> attributes.u64(OVS_PACKET_ATTR_HASH, hash));
     }
 }

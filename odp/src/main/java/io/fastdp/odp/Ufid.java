@@ -37,20 +37,6 @@ public record Ufid(long high, long low) implements Comparable<Ufid> {
                 .putU32((int) low);
     }
 
-    /**
-     * Reads the text form, {@code 2369e4ea-0dfb-49f6-a25e-a97c8295f670}.
-     *
-     * @throws IllegalArgumentException if the text is anything else
-     */
-    public static Ufid parse(String text) {
-        UUID parsed = UUID.fromString(text);
-        Ufid ufid = new Ufid(parsed.getMostSignificantBits(), parsed.getLeastSignificantBits());
-        if (!ufid.toString().equalsIgnoreCase(text)) {
-            throw new IllegalArgumentException("not a flow identifier: '" + text + "'");
-        }
-        return ufid;
-    }
-
     @Override
     public int compareTo(Ufid other) {
         int order = Long.compareUnsigned(high, other.high);

@@ -97,7 +97,6 @@ public final class Vports {
         String operation = "remove vport " + number + " of datapath " + dp;
         var request = OvsRequests.vport(
                 OVS_CMD_DEL, 0, dp, attributes -> attributes.u32(OVS_VPORT_ATTR_PORT_NO, number.value()));
-        return NetlinkCalls.ifPresent(() -> netlink.request(operation, request), Errno.ENODEV)
-                .isPresent();
+        return NetlinkCalls.attempt(() -> netlink.request(operation, request), Errno.ENODEV);
     }
 }

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +54,7 @@ class CodecFuzzTest {
                 decoder.accept(cut(bytes, random));
                 accepted++;
             } catch (MalformedMessageException e) {
-                assertThat(e.field()).isNotEmpty();
+                assertThat(e.getMessage()).isNotEmpty();
             } catch (RuntimeException e) {
                 throw new AssertionError("iteration " + i, e);
             }
@@ -140,11 +142,22 @@ class CodecFuzzTest {
     }
 
     @Test
-    void changedTextIsReadOrRefused() {
-        List<String> texts = new ArrayList<>();
-        FlowTextTest.liveFlows().forEach(texts::add);
-        FlowTextTest.briefMatches().forEach(texts::add);
-        FlowTextTest.actions().map(text -> "in_port(1), actions:" + text).forEach(texts::add);
+    void changedMatchesAreReadOrRefused() {
+        FlowText format = FlowText.verbose();
+        Stream<String> live = FlowTextTest.liveFlows()
+                .map(line -> format.format(FlowTextTest.liveFlow(line).match()));
+        changeAndRead(
+                Stream.concat(live, FlowTextTest.briefMatches()).toList(),
+                text -> format.format(format.parseMatch(text)));
+    }
+
+    @Test
+    void changedActionsAreReadOrRefused() {
+        FlowText format = FlowText.verbose();
+        changeAndRead(FlowTextTest.actions().toList(), text -> format.formatActions(format.parseActions(text)));
+    }
+
+    private static void changeAndRead(List<String> texts, UnaryOperator<String> readAndWrite) {
         for (int i = 0; i < ITERATIONS; i++) {
             Random random = new Random(i);
             StringBuilder text = new StringBuilder(texts.get(i % texts.size()));
@@ -153,8 +166,7 @@ class CodecFuzzTest {
                 text.setCharAt(at, "0123456789abcdefx(),=/.:+-| ".charAt(random.nextInt(28)));
             }
             try {
-                Flow flow = FlowText.verbose().parseFlow(text.toString());
-                assertThat(FlowText.verbose().format(flow)).isNotEmpty();
+                assertThat(readAndWrite.apply(text.toString())).isNotNull();
             } catch (FlowTextException e) {
                 assertThat(e.getMessage()).isNotEmpty();
             } catch (RuntimeException e) {

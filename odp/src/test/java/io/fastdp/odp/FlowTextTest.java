@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +21,26 @@ class FlowTextTest {
             VportNumber.LOCAL, "datapath", new VportNumber(1), "vethwe-datapath", new VportNumber(2), "vxlan-6784");
     private static final FlowText LIVE = FlowText.verbose().withPortNames(NAMES);
 
+    private static final Pattern DUMPED =
+            Pattern.compile("(?<match>.*), packets:(?<packets>\\d+), bytes:(?<bytes>\\d+),"
+                    + " used:(?:never|(?<age>[\\d.]+)s), dp:ovs, actions:(?<actions>.*)");
+
+    /** Reads a line of a verbose dump that was made at the time zero. */
+    static Flow liveFlow(String line) {
+        Matcher parts = DUMPED.matcher(line);
+        assertThat(parts.matches()).as(line).isTrue();
+        FlowStats stats = new FlowStats(
+                Long.parseLong(parts.group("packets")),
+                Long.parseLong(parts.group("bytes")),
+                0,
+                Optional.ofNullable(parts.group("age")).map(age -> Duration.parse("-PT" + age + "S")));
+        return new Flow(
+                LIVE.parseMatch(parts.group("match")),
+                LIVE.parseActions(parts.group("actions")),
+                Optional.empty(),
+                stats);
+    }
+
     static Stream<String> liveFlows() {
         return Golden.text("flows.txt").lines().filter(line -> !line.startsWith("#"));
     }
@@ -26,7 +48,7 @@ class FlowTextTest {
     @ParameterizedTest
     @MethodSource("liveFlows")
     void everyLineOfALiveDumpIsReadAndWrittenAgain(String line) {
-        Flow flow = LIVE.parseFlow(line);
+        Flow flow = liveFlow(line);
 
         assertThat(LIVE.format(flow)).isEqualTo(line);
     }
@@ -35,7 +57,7 @@ class FlowTextTest {
     void readsTheValuesOfALiveLine() {
         String line = liveFlows().findFirst().orElseThrow();
 
-        Flow flow = LIVE.at(Duration.ofSeconds(100)).parseFlow(line);
+        Flow flow = liveFlow(line);
 
         assertThat(flow.match().inPort()).contains(new VportNumber(2));
         assertThat(flow.match().tunnel().map(TunnelKey::id)).contains(0x2d1c0dL);
@@ -45,7 +67,6 @@ class FlowTextTest {
         assertThat(flow.match().key(FlowKey.EtherType.class)).isEmpty();
         assertThat(flow.actions())
                 .containsExactly(new Action.Output(new VportNumber(1)), new Action.Output(VportNumber.LOCAL));
-        assertThat(flow.stats()).isEqualTo(new FlowStats(2, 140, 0, Optional.of(Duration.ofMillis(100_000 - 8661))));
     }
 
     static Stream<String> liveTexts(String file) {
@@ -89,19 +110,25 @@ class FlowTextTest {
     }
 
     @Test
-    void aLineWithUfidAndFlagsIsReadAndWrittenAgain() {
+    void aLineWithUfidAndFlagsIsWritten() {
         String verbose =
                 "ufid:2369e4ea-0dfb-49f6-a25e-a97c8295f670, in_port(3),eth(src=00:00:00:00:00:00/00:00:00:00:00:00,"
                         + "dst=02:00:00:00:00:02), packets:12, bytes:1000, used:0.004s, flags:SFP., dp:ovs, actions:drop";
         String brief =
                 "in_port(3),eth(dst=02:00:00:00:00:02), packets:12, bytes:1000, used:0.004s, flags:SFP., actions:drop";
 
-        Flow flow = FlowText.verbose().parseFlow(verbose);
+        Flow flow = new Flow(
+                FlowText.verbose()
+                        .parseMatch("in_port(3),eth(src=00:00:00:00:00:00/00:00:00:00:00:00,dst=02:00:00:00:00:02)"),
+                List.of(),
+                Optional.of(new Ufid(0x2369e4ea0dfb49f6L, 0xa25ea97c8295f670L)),
+                new FlowStats(12, 1000, 0x1b, Optional.of(Duration.ofMillis(-4))));
 
-        assertThat(flow.ufid()).contains(Ufid.parse("2369e4ea-0dfb-49f6-a25e-a97c8295f670"));
         assertThat(FlowText.verbose().format(flow)).isEqualTo(verbose);
         assertThat(FlowText.brief().format(flow)).isEqualTo(brief);
-        assertThat(FlowText.brief().parseFlow(brief).match().normalised())
+        assertThat(FlowText.brief()
+                        .parseMatch("in_port(3),eth(dst=02:00:00:00:00:02)")
+                        .normalised())
                 .isEqualTo(flow.match().normalised());
     }
 

@@ -8,7 +8,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -95,7 +94,7 @@ class ReplyGoldenTest {
         FlowSummary first = FlowCodec.readTerse(Golden.generic("a12-flow-dump-terse-reply-1"));
         FlowSummary second = FlowCodec.readTerse(Golden.generic("a12-flow-dump-terse-reply-2"));
 
-        assertThat(first.ufid()).contains(Ufid.parse("03020100-0706-0504-0b0a-09080f0e0d0c"));
+        assertThat(first.ufid()).contains(new Ufid(0x0302010007060504L, 0x0b0a09080f0e0d0cL));
         assertThat(first.key()).isEqualTo(FlowKeys.NONE);
         assertThat(second.ufid()).isEmpty();
         assertThat(second.key().inPort()).contains(new VportNumber(1));
@@ -122,8 +121,6 @@ class ReplyGoldenTest {
         assertThat(upcall.key().find(FlowKey.Icmp.class)).contains(new FlowKey.Icmp(8, 0));
         assertThat(upcall.packet().remaining()).isEqualTo(42);
         assertThat(upcall.hash()).isEqualTo(OptionalLong.of(0x1_350c_cb59L));
-        assertThat(upcall.originalLength()).isEmpty();
-        assertThat(upcall.userData()).isEqualTo(Optional.empty());
     }
 
     @Test

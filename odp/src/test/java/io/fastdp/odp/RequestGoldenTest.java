@@ -108,7 +108,7 @@ class RequestGoldenTest {
                 .inPort(new VportNumber(3))
                 .ethernet(MacAddress.ZERO, MacAddress.ZERO, THERE, ALL)
                 .build();
-        Ufid ufid = Ufid.parse("03020100-0706-0504-0b0a-09080f0e0d0c");
+        Ufid ufid = new Ufid(0x0302010007060504L, 0x0b0a09080f0e0d0cL);
         List<Action> toPort1 = List.of(new Action.Output(new VportNumber(1)));
 
         assertThat(flows.put(dp, List.of(FlowPut.of(outbound(), TO_REMOTE)))).isEmpty();
@@ -140,7 +140,7 @@ class RequestGoldenTest {
 
     @Test
     void deletesByUfidAsCaptured() throws NetlinkException {
-        Ufid ufid = Ufid.parse("03020100-0706-0504-0b0a-09080f0e0d0c");
+        Ufid ufid = new Ufid(0x0302010007060504L, 0x0b0a09080f0e0d0cL);
         Flows flows = new Flows(netlink);
         flows.put(dp, List.of(FlowPut.of(ufid, outbound(), List.of())));
 

@@ -95,11 +95,6 @@ public final class FakeOvsKernel extends FakeGenericKernel {
         locked(() -> state.occupyUdpPort(port));
     }
 
-    /** How many CPUs there are, which limits the upcall port ids of a vport. At first 4. */
-    public void setCpus(int count) {
-        locked(() -> state.setCpus(count));
-    }
-
     /** Sets CLOCK_MONOTONIC, the clock for the last use of flows. */
     public void setMonotonic(Duration now) {
         locked(() -> monotonic = now);
@@ -127,19 +122,17 @@ public final class FakeOvsKernel extends FakeGenericKernel {
      * @return the actions of the flow; empty after a miss
      */
     public Optional<List<Action>> receive(DatapathIndex dp, FlowKeys key, ByteBuffer frame) {
-        List<List<Action>> actions = new ArrayList<>();
-        locked(() -> {
+        return lockedResult(() -> {
             KernelDatapath datapath = state.datapath(dp.value());
             Optional<KernelFlow> flow = datapath.flows().lookup(KernelMatch.packet(bytes(key)));
-            if (flow.isPresent()) {
-                datapath.countHit();
-                flow.get().hit(1, frame.remaining(), monotonic.toMillis());
-                actions.add(decoded(flow.get().actions()));
-            } else {
+            if (flow.isEmpty()) {
                 miss(dp, 0, key, frame);
+                return Optional.empty();
             }
+            datapath.countHit();
+            flow.get().hit(1, frame.remaining(), monotonic.toMillis());
+            return Optional.of(decoded(flow.get().actions()));
         });
-        return actions.stream().findFirst();
     }
 
     /**
@@ -149,15 +142,14 @@ public final class FakeOvsKernel extends FakeGenericKernel {
      * @return whether a socket received it; otherwise it is counted as lost
      */
     public boolean miss(DatapathIndex dp, int cpu, FlowKeys key, ByteBuffer frame) {
-        boolean[] delivered = new boolean[1];
-        locked(() -> {
+        return lockedResult(() -> {
             KernelDatapath datapath = state.datapath(dp.value());
             int inPort = key.inPort().orElseThrow().value();
             int portId = datapath.upcallPortId(inPort, cpu, frame.hashCode());
-            delivered[0] = portId != 0 && unicast(portId, upcall(dp, OVS_PACKET_CMD_MISS, key, frame));
-            datapath.countMiss(delivered[0]);
+            boolean delivered = portId != 0 && unicast(portId, upcall(dp, OVS_PACKET_CMD_MISS, key, frame));
+            datapath.countMiss(delivered);
+            return delivered;
         });
-        return delivered[0];
     }
 
     private ByteBuffer upcall(DatapathIndex dp, int command, FlowKeys key, ByteBuffer frame) {
@@ -192,36 +184,24 @@ public final class FakeOvsKernel extends FakeGenericKernel {
 
     /** The packets executed since the last call, in order. */
     public List<Execution> takeExecutions() {
-        List<Execution> taken = new ArrayList<>();
-        locked(() -> {
-            taken.addAll(executions);
-            executions.clear();
-        });
-        return taken;
+        return take(executions);
     }
 
     /** Why requests were refused, as the real kernel's log would say; since the last call. */
     public List<String> takeLog() {
-        List<String> taken = new ArrayList<>();
-        locked(() -> {
-            taken.addAll(log);
-            log.clear();
-        });
-        return taken;
+        return take(log);
     }
 
     /** The index of a datapath. */
     public DatapathIndex datapath(String name) {
-        List<DatapathIndex> found = new ArrayList<>();
-        locked(() -> found.add(new DatapathIndex(state.datapath(name).index())));
-        return found.get(0);
+        return lockedResult(() -> new DatapathIndex(state.datapath(name).index()));
     }
 
     /** The flows of a datapath as values, in the order in which they were installed; matches are normalised. */
     public List<Flow> flows(DatapathIndex dp) {
-        List<Flow> flows = new ArrayList<>();
-        locked(() -> state.datapath(dp.value()).flows().all().forEach(flow -> flows.add(decoded(flow))));
-        return flows;
+        return lockedResult(() -> state.datapath(dp.value()).flows().all().stream()
+                .map(FakeOvsKernel::decoded)
+                .toList());
     }
 
     private static Flow decoded(KernelFlow flow) {

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class OvsState {
     private static final int MAX_PORT = 0xfffe;
     private static final int MAX_NAME = 15;
+    private static final int CPUS = 4;
     private static final int DEFAULT_VXLAN_PORT = 8472;
 
     private final TreeMap<Integer, KernelDatapath> datapaths = new TreeMap<>();
     private final Map<String, Integer> netdevs = new HashMap<>();
     private final Set<Integer> udpPorts = new HashSet<>();
     private static final int FEATURES = OVS_DP_F_UNALIGNED | OVS_DP_F_VPORT_PIDS | OVS_DP_F_DISPATCH_UPCALL_PER_CPU;
-    private int cpus = 4;
     private int nextIndex = 3;
 
     /** A vport and the datapath it is in. */
@@ -49,10 +49,6 @@ final class OvsState {
 
     void clear() {
         datapaths.clear();
-    }
-
-    void setCpus(int count) {
-        cpus = count;
     }
 
     void occupyUdpPort(int port) {
@@ -161,7 +157,7 @@ final class OvsState {
 
     private List<Integer> vportPortIds(byte[] array) {
         List<Integer> portIds = portIds(array);
-        if (portIds.size() > cpus) {
+        if (portIds.size() > CPUS) {
             throw Refusal.invalid("more upcall port ids than CPUs");
         }
         return portIds;

@@ -54,20 +54,5 @@ public final class OvsKeyAttr {
     public static final int OVS_TUNNEL_KEY_ATTR_ERSPAN_OPTS = 15;
     public static final int OVS_TUNNEL_KEY_ATTR_IPV4_INFO_BRIDGE = 16;
 
-    // enum ovs_nsh_key_attr
-    public static final int OVS_NSH_KEY_ATTR_BASE = 1;
-    public static final int OVS_NSH_KEY_ATTR_MD1 = 2;
-    public static final int OVS_NSH_KEY_ATTR_MD2 = 3;
-
-    // Bits of OVS_KEY_ATTR_CT_STATE.
-    public static final int OVS_CS_F_NEW = 0x1;
-    public static final int OVS_CS_F_ESTABLISHED = 0x2;
-    public static final int OVS_CS_F_RELATED = 0x4;
-    public static final int OVS_CS_F_REPLY_DIR = 0x8;
-    public static final int OVS_CS_F_INVALID = 0x10;
-    public static final int OVS_CS_F_TRACKED = 0x20;
-    public static final int OVS_CS_F_SRC_NAT = 0x40;
-    public static final int OVS_CS_F_DST_NAT = 0x80;
-
     private OvsKeyAttr() {}
 }

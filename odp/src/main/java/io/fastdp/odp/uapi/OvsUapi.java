@@ -36,9 +36,7 @@ public final class OvsUapi {
     public static final int OVS_DP_ATTR_MEGAFLOW_STATS = 4;
     public static final int OVS_DP_ATTR_USER_FEATURES = 5;
     public static final int OVS_DP_ATTR_PAD = 6;
-    public static final int OVS_DP_ATTR_MASKS_CACHE_SIZE = 7;
     public static final int OVS_DP_ATTR_PER_CPU_PIDS = 8;
-    public static final int OVS_DP_ATTR_IFINDEX = 9;
 
     // User features of a datapath.
     public static final int OVS_DP_F_UNALIGNED = 0x1;
@@ -62,13 +60,9 @@ public final class OvsUapi {
     public static final int OVS_VPORT_ATTR_STATS = 6;
     public static final int OVS_VPORT_ATTR_PAD = 7;
     public static final int OVS_VPORT_ATTR_IFINDEX = 8;
-    public static final int OVS_VPORT_ATTR_NETNSID = 9;
-    public static final int OVS_VPORT_ATTR_UPCALL_STATS = 10;
 
     // Options of tunnel vports.
     public static final int OVS_TUNNEL_ATTR_DST_PORT = 1;
-    public static final int OVS_TUNNEL_ATTR_EXTENSION = 2;
-    public static final int OVS_VXLAN_EXT_GBP = 1;
 
     // enum ovs_flow_attr
     public static final int OVS_FLOW_ATTR_KEY = 1;
@@ -78,7 +72,6 @@ public final class OvsUapi {
     public static final int OVS_FLOW_ATTR_USED = 5;
     public static final int OVS_FLOW_ATTR_CLEAR = 6;
     public static final int OVS_FLOW_ATTR_MASK = 7;
-    public static final int OVS_FLOW_ATTR_PROBE = 8;
     public static final int OVS_FLOW_ATTR_UFID = 9;
     public static final int OVS_FLOW_ATTR_UFID_FLAGS = 10;
     public static final int OVS_FLOW_ATTR_PAD = 11;
@@ -97,13 +90,7 @@ public final class OvsUapi {
     public static final int OVS_PACKET_ATTR_PACKET = 1;
     public static final int OVS_PACKET_ATTR_KEY = 2;
     public static final int OVS_PACKET_ATTR_ACTIONS = 3;
-    public static final int OVS_PACKET_ATTR_USERDATA = 4;
-    public static final int OVS_PACKET_ATTR_EGRESS_TUN_KEY = 5;
-    public static final int OVS_PACKET_ATTR_PROBE = 8;
-    public static final int OVS_PACKET_ATTR_MRU = 9;
-    public static final int OVS_PACKET_ATTR_LEN = 10;
     public static final int OVS_PACKET_ATTR_HASH = 11;
-    public static final int OVS_PACKET_ATTR_UPCALL_PID = 12;
 
     private OvsUapi() {}
 }
