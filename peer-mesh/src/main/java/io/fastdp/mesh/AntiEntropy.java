@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,8 @@ final class AntiEntropy {
 
     private final MeshScheduler scheduler;
     private final RandomGenerator random;
-    private final GossipRouter.Dependencies dependencies;
+    private final TopologyManager peers;
+    private final Function<PeerName, Optional<MeshLink>> linkTo;
     private final Map<String, ComparedGossiper> channels = new ConcurrentSkipListMap<>();
     private final Map<Part, MeshLink> requested = new HashMap<>();
     private final CoalescedTask requestExpiry;
@@ -66,10 +68,15 @@ final class AntiEntropy {
 
     private record Part(String channel, PeerName owner, long digest) {}
 
-    AntiEntropy(MeshScheduler scheduler, RandomGenerator random, GossipRouter.Dependencies dependencies) {
+    AntiEntropy(
+            MeshScheduler scheduler,
+            RandomGenerator random,
+            TopologyManager peers,
+            Function<PeerName, Optional<MeshLink>> linkTo) {
         this.scheduler = scheduler;
         this.random = random;
-        this.dependencies = dependencies;
+        this.peers = peers;
+        this.linkTo = linkTo;
         this.requestExpiry = new CoalescedTask(scheduler, REQUEST_TIMEOUT, requested::clear);
     }
 
@@ -92,8 +99,8 @@ final class AntiEntropy {
             return;
         }
         scheduler.schedule(INTERVAL, this::periodic);
-        List<MeshLink> links = comparing(
-                dependencies.peers().topology().self().connections().stream().map(ConnectionSummary::remote));
+        List<MeshLink> links =
+                comparing(peers.topology().self().connections().stream().map(ConnectionSummary::remote));
         if (!links.isEmpty()) {
             MeshLink link = links.get(random.nextInt(links.size()));
             sendChecksums(List.of(link));
@@ -103,7 +110,7 @@ final class AntiEntropy {
 
     private List<MeshLink> comparing(Stream<PeerName> neighbours) {
         return neighbours
-                .flatMap(name -> dependencies.neighbours().apply(name).stream())
+                .flatMap(name -> linkTo.apply(name).stream())
                 .filter(MeshLink::compares)
                 .toList();
     }
@@ -124,13 +131,13 @@ final class AntiEntropy {
             Optional.ofNullable(catchingUp).ifPresent(MeshScheduler.Timer::cancel);
             catchingUp = null;
         } else if (catchingUp == null) {
-            catchUpAfter(dependencies.peers().settlingTime());
+            catchUpAfter(peers.settlingTime());
         }
     }
 
     /** The neighbours that compare and lead to other peers. */
     private List<MeshLink> nextHops() {
-        return comparing(dependencies.peers().routes().unicastAllTable().entrySet().stream()
+        return comparing(peers.routes().unicastAllTable().entrySet().stream()
                 .filter(route -> !route.getKey().equals(route.getValue()))
                 .map(Map.Entry::getValue)
                 .distinct());
@@ -141,7 +148,7 @@ final class AntiEntropy {
         catchingUp = scheduler.schedule(wait, () -> {
             catchingUp = null;
             sendChecksums(nextHops());
-            boolean undescribed = dependencies.peers().topology().peers().stream()
+            boolean undescribed = peers.topology().peers().stream()
                     .anyMatch(peer -> peer.summary().uid().isNone());
             if (!stopped && undescribed && wait.compareTo(INITIAL_DELAY) < 0) {
                 catchUpAfter(wait.multipliedBy(2));
@@ -151,9 +158,8 @@ final class AntiEntropy {
 
     /** Offers a new neighbour the parts that concern the two of us. The first one is also asked about absent peers. */
     void greet(MeshLink link) {
-        Set<PeerName> owners =
-                Set.of(dependencies.peers().selfSummary().name(), link.remote().name(), ComparedGossiper.SHARED);
-        boolean isFirst = dependencies.peers().topology().self().connections().size() <= 1;
+        Set<PeerName> owners = Set.of(peers.selfSummary().name(), link.remote().name(), ComparedGossiper.SHARED);
+        boolean isFirst = peers.topology().self().connections().size() <= 1;
         eachChannel((channel, gossiper) -> {
             // The topology channel sends its own greeting.
             if (!channel.equals(TopologyDeltaGossiper.CHANNEL)) {
@@ -182,7 +188,7 @@ final class AntiEntropy {
             }
             return all;
         }
-        Topology topology = dependencies.peers().topology();
+        Topology topology = peers.topology();
         Map<PeerName, Long> digests = new LinkedHashMap<>(gossiper.digests());
         digests.keySet()
                 .removeIf(owner -> !owner.equals(ComparedGossiper.SHARED)
@@ -265,8 +271,7 @@ final class AntiEntropy {
     private void send(MeshLink link, ComparisonMessage.Kind kind, String channel, Map<PeerName, Long> numbers) {
         if (!numbers.isEmpty()) {
             byte[] payload = new ComparisonMessage(kind, channel, numbers).encode();
-            link.send(new ProtocolMessage.Gossip(
-                    CHANNEL, dependencies.peers().selfSummary().name(), Octets.of(payload)));
+            link.send(new ProtocolMessage.Gossip(CHANNEL, peers.selfSummary().name(), Octets.of(payload)));
         }
     }
 }

@@ -24,7 +24,6 @@ import io.fastdp.mesh.wire.IntroductionSettings;
 import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.mesh.wire.ProtocolMessage;
 import io.fastdp.mesh.wire.SessionKey;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -82,14 +81,14 @@ final class ConnectionManager implements PeerConnection.Owner {
      * The parts of the mesh that this class uses.
      *
      * @param greet sends the initial messages on a connection whose ends compare states
-     * @param outcomes receives the outcomes of dialled connections
+     * @param dialler receives the outcomes of dialled connections
      * @param changed runs when the status of a connection changes
      */
     record Dependencies(
             TopologyManager peers,
             GossipRouter channels,
             Consumer<MeshLink> greet,
-            DialOutcomes outcomes,
+            Dialler dialler,
             Consumer<MeshEvent> events,
             Runnable changed) {}
 
@@ -107,7 +106,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         this.overlay = overlay;
         this.passwords = new MeshPasswords(config.security().password());
         this.dependencies = dependencies;
-        this.duplicates = new DuplicateConnections(config.identity().id(), dependencies.outcomes());
+        this.duplicates = new DuplicateConnections(config.identity().id(), dependencies.dialler());
     }
 
     /** Connections that ended, those to ourselves not counted; from any thread. */
@@ -184,7 +183,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         log.info("->[{}] connection accepted", Addresses.text(stream.remote()));
         open(stream, new ConnectionAttempt(false, true, passwords.newestFirst(), Optional.empty(), (code, text) -> {
             if (code == ConnectionFailure.PASSWORD) {
-                dependencies.outcomes().refusedPassword(stream.remote().getAddress());
+                dependencies.dialler().refusedPassword(stream.remote().getAddress());
             }
         }));
     }
@@ -236,10 +235,7 @@ final class ConnectionManager implements PeerConnection.Owner {
                 this::onEstablished);
         introduced.put(connection, link);
         log.info("{}: connection ready; using protocol version {}", link, outcome.version());
-        if (!register(link, handshake)) {
-            return;
-        }
-        if (prepare(link, outcome.sessionKey())) {
+        if (register(link, handshake) && prepare(link, outcome.sessionKey())) {
             add(link);
         }
     }
@@ -254,7 +250,7 @@ final class ConnectionManager implements PeerConnection.Owner {
                     ? "cannot connect to ourself"
                     : "local \"" + self.id() + "\" and remote \"" + remote.id() + "\" peer names collision";
             if (link.connection().outbound()) {
-                dependencies.outcomes().neverAgain(link.connection().remoteAddress(), text);
+                dependencies.dialler().neverAgain(link.connection().remoteAddress(), text);
             }
             ConnectionFailure failure = ourselves ? ConnectionFailure.SELF : ConnectionFailure.NAME_COLLISION;
             link.connection().close(CloseReason.ERROR, failure, text);
@@ -266,7 +262,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         }
         if (!handshake.attempt().mayBeUnknown()
                 && dependencies.peers().topology().peer(remote.name()).isEmpty()
-                && !dependencies.outcomes().isMember(remote.name())) {
+                && !dependencies.dialler().admission().isMember(remote.name())) {
             String address = Addresses.text(link.connection().remoteAddress());
             link.connection().close(CloseReason.ERROR, "unknown peer " + remote.id() + " at " + address);
             return false;
@@ -329,7 +325,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         }
         log.info("{}: connection added{}", link, restarted ? " (restarted peer)" : reachable ? "" : " (new peer)");
         if (connection.outbound()) {
-            dependencies.outcomes().connected(connection.remoteAddress(), name);
+            dependencies.dialler().connected(connection.remoteAddress(), name);
         }
         dependencies
                 .events()
@@ -419,7 +415,7 @@ final class ConnectionManager implements PeerConnection.Owner {
                 text);
         handshake.attempt().onFailure().accept(connection.failure(), text);
         if (handshake.attempt().replaces().filter(MeshLink::hasEnded).isPresent()) {
-            dependencies.outcomes().failed(connection.remoteAddress(), connection.failure(), text);
+            dependencies.dialler().failed(connection.remoteAddress(), connection.failure(), text);
         }
     }
 
@@ -457,33 +453,11 @@ final class ConnectionManager implements PeerConnection.Owner {
     private void notifyDialler(MeshLink link, boolean wasAdded, CloseReason reason, String text) {
         InetSocketAddress address = link.connection().remoteAddress();
         if (reason == CloseReason.DUPLICATE) {
-            dependencies.outcomes().duplicate(address, link.remote().name(), text);
+            dependencies.dialler().duplicate(address, link.remote().name(), text);
         } else if (wasAdded) {
-            dependencies.outcomes().ended(address, link.connection().failure(), text);
+            dependencies.dialler().ended(address, link.connection().failure(), text);
         } else {
-            dependencies.outcomes().failed(address, link.connection().failure(), text);
+            dependencies.dialler().failed(address, link.connection().failure(), text);
         }
-    }
-
-    /** Gets the outcomes of dialled connections. */
-    interface DialOutcomes {
-        /** Whether this peer may answer a dial although the topology does not have it. */
-        boolean isMember(PeerName peer);
-
-        /** An accepted connection has failed because of its password. */
-        void refusedPassword(InetAddress source);
-
-        void connected(InetSocketAddress address, PeerName remote);
-
-        void failed(InetSocketAddress address, ConnectionFailure failure, String text);
-
-        void ended(InetSocketAddress address, ConnectionFailure failure, String text);
-
-        void duplicate(InetSocketAddress address, PeerName remote, String text);
-
-        /** The peer that answered at this address has connected from another machine. */
-        void moved(InetSocketAddress address);
-
-        void neverAgain(InetSocketAddress address, String text);
     }
 }

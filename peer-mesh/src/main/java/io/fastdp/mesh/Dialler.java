@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Opens outbound connections to the addresses that {@link ConnectionMaker} selects, reports the outcomes to it, and
  * resolves host names again after a failure. Confined to the mesh loop.
  */
-final class Dialler implements ConnectionManager.DialOutcomes {
+final class Dialler {
     /** Targets that are due but held back by a limit are evaluated again after this time at the latest. */
     private static final Duration HELD_BACK = Duration.ofSeconds(1);
 
@@ -85,7 +85,7 @@ final class Dialler implements ConnectionManager.DialOutcomes {
             Consumer<MeshEvent> events) {}
 
     Dialler(MeshConfig config, MeshTransport transport, MeshEnvironment environment, Dependencies dependencies) {
-        this.local = new InetSocketAddress(config.host().orElseGet(Dialler::anyAddress), 0);
+        this.local = new InetSocketAddress(config.hostOrAny(), 0);
         this.transport = transport;
         this.scheduler = transport.scheduler();
         this.dependencies = dependencies;
@@ -103,16 +103,8 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         maker.leftBy(address -> admission().hasLeft(address.getHostAddress()));
     }
 
-    private Admission admission() {
+    Admission admission() {
         return dependencies.admission().get();
-    }
-
-    static InetAddress anyAddress() {
-        try {
-            return InetAddress.getByAddress(new byte[4]);
-        } catch (java.net.UnknownHostException e) {
-            throw new AssertionError("four octets are an address", e);
-        }
     }
 
     /** Sets the port that we listen on, which completes addresses without one. */
@@ -349,9 +341,10 @@ final class Dialler implements ConnectionManager.DialOutcomes {
             routes.clear();
             routesSince = now;
         }
-        List<ConnectionMaker.Live> live = dependencies.links().get().live();
-        List<ConnectionMaker.Dial> dials =
-                maker.evaluate(now, dependencies.peers().topology().peers(), live, live.size());
+        List<ConnectionMaker.Dial> dials = maker.evaluate(
+                now,
+                dependencies.peers().topology().peers(),
+                dependencies.links().get().live());
         admission().onAddresses(maker.namedAddresses(), seenAddresses());
         dials.forEach(this::dial);
         if (discovers) {
@@ -387,8 +380,7 @@ final class Dialler implements ConnectionManager.DialOutcomes {
                 .min(Duration::compareTo);
         if (next.isPresent()) {
             Duration delay = next.get().minus(now);
-            boolean heldBack = delay.isNegative() || delay.isZero();
-            wakeUp = scheduler.schedule(heldBack ? HELD_BACK : delay, this::evaluateSoon);
+            wakeUp = scheduler.schedule(delay.isPositive() ? delay : HELD_BACK, this::evaluateSoon);
         }
     }
 
@@ -454,46 +446,36 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         }
     }
 
-    @Override
-    public void connected(InetSocketAddress address, PeerName remote) {
+    void connected(InetSocketAddress address, PeerName remote) {
         maker.connected(address, remote);
         evaluateSoon();
     }
 
-    @Override
-    public void failed(InetSocketAddress address, ConnectionFailure failure, String text) {
+    void failed(InetSocketAddress address, ConnectionFailure failure, String text) {
         if (failure == ConnectionFailure.NOT_ADMITTED) {
             admission().onRefusedByPeer();
         }
         admission().onDialFailed(address.getAddress(), failure);
         lookUpAgain(address);
-        maker.failed(address, scheduler.uptime(), text);
-        maker.classify(address, failure);
+        maker.failed(address, scheduler.uptime(), failure, text);
         evaluateSoon();
     }
 
-    @Override
-    public void ended(InetSocketAddress address, ConnectionFailure failure, String text) {
-        maker.ended(address, scheduler.uptime(), text);
-        maker.classify(address, failure);
+    void ended(InetSocketAddress address, ConnectionFailure failure, String text) {
+        maker.ended(address, scheduler.uptime(), failure, text);
         evaluateSoon();
     }
 
-    @Override
-    public void duplicate(InetSocketAddress address, PeerName remote, String text) {
+    void duplicate(InetSocketAddress address, PeerName remote, String text) {
         maker.duplicate(address, remote, scheduler.uptime(), text);
-        maker.classify(address, ConnectionFailure.DUPLICATE);
         evaluateSoon();
     }
 
-    @Override
-    public boolean isMember(PeerName peer) {
-        return admission().isMember(peer);
-    }
-
-    /** Only a dial shows which host has the other password, and the next one may be minutes away. */
-    @Override
-    public void refusedPassword(InetAddress source) {
+    /**
+     * An accepted connection has failed because of its password. Only a dial shows which host has the other password,
+     * and the next one may be minutes away.
+     */
+    void refusedPassword(InetAddress source) {
         InetSocketAddress address = new InetSocketAddress(source, listening);
         if (memberHints.stream().anyMatch(hint -> hint.address().equals(address))
                 && !maker.failure(address).equals(Optional.of(ConnectionFailure.PASSWORD))) {
@@ -502,13 +484,12 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         }
     }
 
-    @Override
-    public void moved(InetSocketAddress address) {
+    /** The peer that answered at this address has connected from another machine. */
+    void moved(InetSocketAddress address) {
         maker.moved(address);
     }
 
-    @Override
-    public void neverAgain(InetSocketAddress address, String text) {
+    void neverAgain(InetSocketAddress address, String text) {
         maker.neverAgain(address, text);
         evaluateSoon();
     }

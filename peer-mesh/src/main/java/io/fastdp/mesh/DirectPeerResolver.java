@@ -19,15 +19,9 @@ import java.util.concurrent.CompletionStage;
  * Parses and resolves the peers that an operator specifies as {@code host[:port]}. An IPv6 address with a port needs
  * brackets. Thread-safe.
  */
-final class DirectPeerResolver {
+record DirectPeerResolver(NameResolver resolver) {
     /** Characters of lists, URLs, quoted words and comments. */
     private static final String NEVER_IN_HOSTS = ",;/\\=\"'#[]";
-
-    private final NameResolver resolver;
-
-    DirectPeerResolver(NameResolver resolver) {
-        this.resolver = resolver;
-    }
 
     /**
      * The result of resolving a list of peers.
@@ -52,7 +46,7 @@ final class DirectPeerResolver {
             List<String> invalid = new ArrayList<>();
             Map<String, String> unknown = new LinkedHashMap<>();
             for (CompletableFuture<Resolved> one : each) {
-                Resolved outcome = one.getNow(new Resolved(List.of(), List.of(), Map.of()));
+                Resolved outcome = one.join();
                 peers.addAll(outcome.peers());
                 invalid.addAll(outcome.invalid());
                 unknown.putAll(outcome.unknown());

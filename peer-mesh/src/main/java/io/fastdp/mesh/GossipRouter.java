@@ -44,7 +44,8 @@ final class GossipRouter {
     private final PeerName self;
     private final MeshScheduler scheduler;
     private final RandomGenerator random;
-    private final Dependencies dependencies;
+    private final TopologyManager peers;
+    private final Function<PeerName, Optional<MeshLink>> linkTo;
     private final AntiEntropy comparisons;
     private final Map<String, Channel> owned = new ConcurrentSkipListMap<>();
     private final Map<String, Channel> surrogates = new LinkedHashMap<>(16, 0.75f, true) {
@@ -59,22 +60,21 @@ final class GossipRouter {
     private boolean stopped;
     private final AtomicLong droppedUnicasts = new AtomicLong();
 
-    /**
-     * The parts of the mesh that this class uses.
-     *
-     * @param peers the routes
-     * @param neighbours the connection to a neighbour, if there is one at the moment
-     */
-    record Dependencies(TopologyManager peers, Function<PeerName, Optional<MeshLink>> neighbours) {}
-
     private record Relayed(Channel channel, PeerName source) {}
 
-    GossipRouter(PeerName self, MeshScheduler scheduler, RandomGenerator random, Dependencies dependencies) {
+    /** @param linkTo the connection to a neighbour, if there is one at the moment */
+    GossipRouter(
+            PeerName self,
+            MeshScheduler scheduler,
+            RandomGenerator random,
+            TopologyManager peers,
+            Function<PeerName, Optional<MeshLink>> linkTo) {
         this.self = self;
         this.scheduler = scheduler;
         this.random = random;
-        this.dependencies = dependencies;
-        this.comparisons = new AntiEntropy(scheduler, random, dependencies);
+        this.peers = peers;
+        this.linkTo = linkTo;
+        this.comparisons = new AntiEntropy(scheduler, random, peers, linkTo);
     }
 
     GossipChannel add(String name, Gossiper gossiper) {
@@ -182,20 +182,16 @@ final class GossipRouter {
         if (known.isPresent()) {
             known.get().send(message);
         } else {
-            dependencies
-                    .peers()
-                    .whenRoutesAreCurrent(() -> nextHop(message, isAllowedHop)
-                            .ifPresentOrElse(link -> link.send(message), () -> drop(message)));
+            peers.whenRoutesAreCurrent(() ->
+                    nextHop(message, isAllowedHop).ifPresentOrElse(link -> link.send(message), () -> drop(message)));
         }
     }
 
     private Optional<MeshLink> nextHop(ProtocolMessage.GossipUnicast message, Predicate<PeerName> isAllowedHop) {
-        return dependencies
-                .peers()
-                .routes()
+        return peers.routes()
                 .unicastAll(message.destination())
                 .filter(isAllowedHop)
-                .flatMap(dependencies.neighbours());
+                .flatMap(linkTo);
     }
 
     private void drop(ProtocolMessage.GossipUnicast message) {
@@ -216,17 +212,14 @@ final class GossipRouter {
     }
 
     private void toRandomNeighbours(PeerName excluded, Consumer<List<MeshLink>> send) {
-        dependencies
-                .peers()
-                .whenRoutesAreCurrent(
-                        () -> send.accept(links(dependencies.peers().routes().randomNeighbours(excluded, random))));
+        peers.whenRoutesAreCurrent(() -> send.accept(links(peers.routes().randomNeighbours(excluded, random))));
     }
 
     private void broadcast(Channel channel, PeerName source, GossipData data) {
-        dependencies.peers().whenRoutesAreCurrent(() -> {
-            boolean waits = !source.equals(self) && (dependencies.peers().isSettling() || !heldBack.isEmpty());
+        peers.whenRoutesAreCurrent(() -> {
+            boolean waits = !source.equals(self) && (peers.isSettling() || !heldBack.isEmpty());
             Predicate<MeshLink> later = link -> waits && channel.isComparedOn(link);
-            List<MeshLink> next = links(dependencies.peers().routes().broadcastAll(source));
+            List<MeshLink> next = links(peers.routes().broadcastAll(source));
             next.stream().filter(later.negate()).forEach(link -> link.broadcast(channel.name(), source, data));
             if (next.stream().anyMatch(later)) {
                 holdBack(new Relayed(channel, source), data);
@@ -240,24 +233,20 @@ final class GossipRouter {
      */
     private void holdBack(Relayed broadcast, GossipData data) {
         if (heldBack.isEmpty()) {
-            scheduler.schedule(
-                    dependencies.peers().settlingTime(),
-                    () -> dependencies.peers().whenRoutesAreCurrent(this::relayHeldBack));
+            scheduler.schedule(peers.settlingTime(), () -> peers.whenRoutesAreCurrent(this::relayHeldBack));
         }
         heldBack.merge(broadcast, data, GossipData::merge);
     }
 
     private void relayHeldBack() {
-        heldBack.forEach((held, data) -> links(dependencies.peers().routes().broadcastAll(held.source())).stream()
+        heldBack.forEach((held, data) -> links(peers.routes().broadcastAll(held.source())).stream()
                 .filter(held.channel()::isComparedOn)
                 .forEach(link -> link.broadcast(held.channel().name(), held.source(), data)));
         heldBack.clear();
     }
 
     private List<MeshLink> links(List<PeerName> neighbours) {
-        return neighbours.stream()
-                .flatMap(name -> dependencies.neighbours().apply(name).stream())
-                .toList();
+        return neighbours.stream().flatMap(name -> linkTo.apply(name).stream()).toList();
     }
 
     private void onLoop(Runnable task) {
@@ -283,11 +272,6 @@ final class GossipRouter {
         @Override
         public void passOn(GossipData data) {
             onLoop(() -> relay.accept(data));
-        }
-
-        @Override
-        public void refuse(String text) {
-            from.failed(text);
         }
 
         @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Runs the local peer of the mesh, the network of TCP connections over which nodes exchange their topology and other
@@ -104,9 +105,8 @@ public final class Mesh implements AutoCloseable {
      * @throws IOException the address cannot be used; the message names it
      */
     public void start() throws IOException {
-        InetAddress host = config.host().orElseGet(Dialler::anyAddress);
         int bound = transport
-                .listen(new InetSocketAddress(host, config.port()), loop)
+                .listen(new InetSocketAddress(config.hostOrAny(), config.port()), loop)
                 .getPort();
         port = bound;
         transport.scheduler().execute(() -> loop.begin(bound));
@@ -120,14 +120,7 @@ public final class Mesh implements AutoCloseable {
      * @return one line for each peer that cannot be used; the others are added all the same. Completes on the mesh loop
      */
     public CompletionStage<List<String>> connect(Collection<String> peers, boolean replace) {
-        CompletableFuture<List<String>> errors = new CompletableFuture<>();
-        directPeers
-                .resolve(List.copyOf(peers))
-                .thenAccept(resolved -> transport.scheduler().execute(() -> {
-                    loop.connectOnRequest(resolved.peers(), replace);
-                    errors.complete(resolved.errors());
-                }));
-        return errors;
+        return whenResolved(peers, resolved -> loop.connectOnRequest(resolved, replace));
     }
 
     /**
@@ -137,14 +130,15 @@ public final class Mesh implements AutoCloseable {
      * @return one line for each that can never be used. Completes on the mesh loop
      */
     public CompletionStage<List<String>> connectWhenKnown(Collection<String> peers) {
+        return whenResolved(peers, loop::connectWhenKnown);
+    }
+
+    private CompletionStage<List<String>> whenResolved(
+            Collection<String> peers, Function<DirectPeerResolver.Resolved, List<String>> onLoop) {
         CompletableFuture<List<String>> errors = new CompletableFuture<>();
         directPeers
                 .resolve(List.copyOf(peers))
-                .thenAccept(resolved -> transport.scheduler().execute(() -> {
-                    loop.connect(resolved.peers());
-                    loop.connectWhenKnown(resolved.unknown());
-                    errors.complete(resolved.invalid());
-                }));
+                .thenAccept(resolved -> scheduler().execute(() -> errors.complete(onLoop.apply(resolved))));
         return errors;
     }
 

@@ -76,9 +76,8 @@ public record MeshConfig(
                 Map.of());
     }
 
-    /** The same for another peer. */
-    public MeshConfig withIdentity(Identity newIdentity) {
-        return new MeshConfig(newIdentity, host, port, security, connectionLimit, discovery, versions, extraFeatures);
+    InetAddress hostOrAny() {
+        return host.orElseGet(() -> InetAddress.ofLiteral("0.0.0.0"));
     }
 
     /** The same with another listening address; {@code port} 0 lets the kernel choose. */

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ final class MeshLink implements OverlayLink {
     private final Introduction introduction;
     private final MeshScheduler scheduler;
     private final Outbox outbox;
-    private final Runnable onEstablished;
+    private final Consumer<MeshLink> onEstablished;
     private final boolean compares;
     private final long commonOverlays;
     private @Nullable OverlayConnection overlay;
@@ -69,7 +70,7 @@ final class MeshLink implements OverlayLink {
             PeerConnection connection,
             Introduction introduction,
             MeshScheduler scheduler,
-            java.util.function.Consumer<MeshLink> onEstablished) {
+            Consumer<MeshLink> onEstablished) {
         this.connection = connection;
         this.introduction = introduction;
         this.scheduler = scheduler;
@@ -77,7 +78,7 @@ final class MeshLink implements OverlayLink {
                 && MeshConfig.comparesStates(introduction.theirs().entries());
         this.commonOverlays = countCommonOverlays();
         this.outbox = new Outbox(introduction.self());
-        this.onEstablished = () -> onEstablished.accept(this);
+        this.onEstablished = onEstablished;
     }
 
     PeerConnection connection() {
@@ -255,7 +256,7 @@ final class MeshLink implements OverlayLink {
 
     @Override
     public void established() {
-        scheduler.execute(onEstablished);
+        scheduler.execute(() -> onEstablished.accept(this));
     }
 
     @Override

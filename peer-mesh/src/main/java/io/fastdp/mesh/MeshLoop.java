@@ -1,7 +1,6 @@
 package io.fastdp.mesh;
 
 import io.fastdp.mesh.connection.ByteStream;
-import io.fastdp.mesh.connection.DirectPeer;
 import io.fastdp.mesh.connection.MeshScheduler;
 import io.fastdp.mesh.connection.MeshTransport;
 import io.fastdp.mesh.connection.Overlay;
@@ -73,8 +72,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
         TopologyManager.Dependencies forPeers = new TopologyManager.Dependencies(
                 this::referredTo, this::announce, this::broadcast, this::sendDescription, this::routesChanged, events);
         this.peers = new TopologyManager(selfSummary(), scheduler, environment.random(), forPeers);
-        this.channels = new GossipRouter(
-                self, scheduler, environment.random(), new GossipRouter.Dependencies(peers, this::linkTo));
+        this.channels = new GossipRouter(self, scheduler, environment.random(), peers, this::linkTo);
         this.dialler = new Dialler(
                 config,
                 transport,
@@ -196,22 +194,19 @@ final class MeshLoop implements MeshTransport.Acceptor {
         channels.start();
     }
 
-    void connect(Collection<DirectPeer> direct) {
+    List<String> connectOnRequest(DirectPeerResolver.Resolved direct, boolean replace) {
         if (!stopped) {
-            dialler.connect(direct, false);
+            dialler.connectOnRequest(direct.peers(), replace);
         }
+        return direct.errors();
     }
 
-    void connectOnRequest(Collection<DirectPeer> direct, boolean replace) {
+    List<String> connectWhenKnown(DirectPeerResolver.Resolved direct) {
         if (!stopped) {
-            dialler.connectOnRequest(direct, replace);
+            dialler.connect(direct.peers(), false);
+            dialler.connectWhenKnown(direct.unknown());
         }
-    }
-
-    void connectWhenKnown(Map<String, String> unknown) {
-        if (!stopped) {
-            dialler.connectWhenKnown(unknown);
-        }
+        return direct.invalid();
     }
 
     List<String> forget(Collection<String> given) {

@@ -5,7 +5,6 @@ import io.fastdp.mesh.connection.PeerConnection;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.Password;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +29,7 @@ final class MeshPasswords {
     }
 
     List<Password> newestFirst() {
-        List<Password> all = new ArrayList<>(accepted);
-        Collections.reverse(all);
-        return all;
+        return accepted.reversed();
     }
 
     Optional<Password> oldest() {

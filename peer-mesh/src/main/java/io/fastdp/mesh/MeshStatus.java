@@ -4,6 +4,7 @@ import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.topology.PeerSummary;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -73,13 +74,7 @@ public record MeshStatus(
 
         /** The word that is shown. */
         public String text() {
-            return switch (this) {
-                case CONNECTING -> "connecting";
-                case FAILED -> "failed";
-                case RETRYING -> "retrying";
-                case PENDING -> "pending";
-                case ESTABLISHED -> "established";
-            };
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

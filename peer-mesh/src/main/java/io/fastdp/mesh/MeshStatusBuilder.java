@@ -1,5 +1,6 @@
 package io.fastdp.mesh;
 
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ConnectionMaker;
 import io.fastdp.mesh.connection.MeshScheduler;
@@ -84,10 +85,8 @@ final class MeshStatusBuilder {
         return Map.copyOf(lastAddresses);
     }
 
-    private static MeshStatus.ConnectionState stateOf(MeshLink link) {
-        return link.state() == MeshLink.State.ESTABLISHED
-                ? MeshStatus.ConnectionState.ESTABLISHED
-                : MeshStatus.ConnectionState.PENDING;
+    private static ConnectionState stateOf(MeshLink link) {
+        return link.state() == MeshLink.State.ESTABLISHED ? ConnectionState.ESTABLISHED : ConnectionState.PENDING;
     }
 
     private static MeshStatus.ConnectionStatus live(MeshLink link) {
@@ -101,13 +100,14 @@ final class MeshStatusBuilder {
     }
 
     private MeshStatus.ConnectionStatus waiting(ConnectionMaker.Pending target) {
-        MeshStatus.ConnectionState state = MeshStatus.ConnectionState.FAILED;
+        ConnectionState state;
         String info = target.error();
-        if (target.attempting()) {
-            state = info.isEmpty() ? MeshStatus.ConnectionState.CONNECTING : MeshStatus.ConnectionState.RETRYING;
-        } else if (info.isEmpty()) {
-            state = MeshStatus.ConnectionState.CONNECTING;
+        if (info.isEmpty()) {
+            state = ConnectionState.CONNECTING;
+        } else if (target.attempting()) {
+            state = ConnectionState.RETRYING;
         } else {
+            state = ConnectionState.FAILED;
             info += ConnectionDetails.RETRY
                     + target.retryAt().map(this::retryTime).orElse("never");
         }
@@ -189,11 +189,9 @@ final class MeshStatusBuilder {
     }
 
     private static List<MeshStatus.UnicastRoute> unicastRoutes(MeshView view) {
-        List<MeshStatus.UnicastRoute> routes = new ArrayList<>();
-        for (Map.Entry<PeerName, PeerName> route : view.routes().unicastTable().entrySet()) {
-            routes.add(new MeshStatus.UnicastRoute(route.getKey(), route.getValue()));
-        }
-        return routes;
+        return view.routes().unicastTable().entrySet().stream()
+                .map(route -> new MeshStatus.UnicastRoute(route.getKey(), route.getValue()))
+                .toList();
     }
 
     private static List<MeshStatus.BroadcastRoute> broadcastRoutes(MeshView view) {

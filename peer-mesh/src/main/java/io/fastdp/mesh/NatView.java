@@ -14,11 +14,7 @@ import java.util.Set;
  * @param lanAddress this peer's address for those peers, if there are any
  */
 public record NatView(Set<PeerName> outside, Set<PeerName> behindSameRouter, Optional<InetAddress> lanAddress) {
-    public static final NatView NONE = new NatView(Set.of(), Set.of());
-
-    public NatView(Set<PeerName> outside, Set<PeerName> behindSameRouter) {
-        this(outside, behindSameRouter, Optional.empty());
-    }
+    public static final NatView NONE = new NatView(Set.of(), Set.of(), Optional.empty());
 
     public NatView {
         outside = Set.copyOf(outside);

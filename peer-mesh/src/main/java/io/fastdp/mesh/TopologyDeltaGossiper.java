@@ -118,7 +118,7 @@ final class TopologyDeltaGossiper implements ComparedGossiper {
             return Optional.empty();
         }
         take(entries, ask);
-        PeerSummary received = entries.get(entries.size() - 1).change().summary();
+        PeerSummary received = entries.getLast().change().summary();
         if (!isSelf(source) && !isNewer(received, known(source).summary().version())) {
             earlierRun(received).ifPresent(data -> data.encode().forEach(octets -> unicast.accept(source, octets)));
         }

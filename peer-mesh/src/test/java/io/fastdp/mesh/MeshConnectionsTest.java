@@ -11,6 +11,7 @@ import io.fastdp.mesh.testing.MeshHarness;
 import io.fastdp.mesh.testing.MeshHarness.Host;
 import io.fastdp.mesh.wire.Password;
 import io.fastdp.mesh.wire.ProtocolHeader;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -288,11 +289,13 @@ class MeshConnectionsTest {
     @Test
     void higherNameTakesAnotherShortIdOnAConflict() {
         ShortId claimed = ShortId.of(7);
-        UnaryOperator<MeshConfig> claiming = config -> config.withIdentity(new MeshConfig.Identity(
-                config.identity().name(),
-                config.identity().nickName(),
-                config.identity().uid(),
-                Optional.of(claimed)));
+        UnaryOperator<MeshConfig> claiming = config -> withIdentity(
+                config,
+                new MeshConfig.Identity(
+                        config.identity().name(),
+                        config.identity().nickName(),
+                        config.identity().uid(),
+                        Optional.of(claimed)));
         Host low = harness.start(1, claiming);
         Host high = harness.start(2, claiming);
 
@@ -438,13 +441,32 @@ class MeshConnectionsTest {
     }
 
     private static UnaryOperator<MeshConfig> secured(String trusted) {
-        return config -> config.withSecurity(
-                new MeshConfig.Security(Optional.of(Password.of("one")), List.of(Subnet.parse(trusted))));
+        return config ->
+                config.withSecurity(new MeshConfig.Security(Optional.of(Password.of("one")), List.of(subnet(trusted))));
+    }
+
+    private static Subnet subnet(String cidr) {
+        String[] parts = cidr.split("/", -1);
+        return new Subnet(InetAddress.ofLiteral(parts[0]), Integer.parseInt(parts[1]), cidr);
+    }
+
+    private static MeshConfig withIdentity(MeshConfig config, MeshConfig.Identity identity) {
+        return new MeshConfig(
+                identity,
+                config.host(),
+                config.port(),
+                config.security(),
+                config.connectionLimit(),
+                config.discovery(),
+                config.versions(),
+                config.extraFeatures());
     }
 
     private static UnaryOperator<MeshConfig> named(int number, String nickName) {
-        return config -> config.withIdentity(new MeshConfig.Identity(
-                PeerName.of(number), nickName, config.identity().uid(), Optional.empty()));
+        return config -> withIdentity(
+                config,
+                new MeshConfig.Identity(
+                        PeerName.of(number), nickName, config.identity().uid(), Optional.empty()));
     }
 
     private static List<Long> established(Host host) {

@@ -6,6 +6,7 @@ import io.fastdp.mesh.gossip.Delivery;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.gossip.Gossiper;
+import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.testing.MeshHarness;
 import io.fastdp.mesh.testing.MeshHarness.Host;
@@ -131,7 +132,7 @@ class MeshGossipTest {
         boolean silentBefore = wordsOfSlowC.heard.isEmpty();
         judge.deliveries.get(0).passOn(new Said(List.of("judged")));
         harness.advance(Duration.ofMillis(500));
-        judge.deliveries.get(0).refuse("poison after all");
+        judge.deliveries.get(0).refuse(ConnectionFailure.OTHER, "poison after all");
         harness.advance(Duration.ofMillis(500));
 
         assertThat(silentBefore).isTrue();

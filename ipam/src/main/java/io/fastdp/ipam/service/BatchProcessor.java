@@ -17,6 +17,7 @@ import io.fastdp.ipam.gossip.AllocationCodec;
 import io.fastdp.mesh.gossip.Delivery;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
+import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.time.Duration;
@@ -168,7 +169,7 @@ final class BatchProcessor {
             LOG.error("{} (on {})", why, job.event(), e);
             fault = Optional.of(why);
             held.add(() -> {
-                job.origin().refuse(why);
+                job.origin().refuse(ConnectionFailure.OTHER, why);
                 callers.answerAll(new AllocatorReply.Failed(why));
             });
             return;
@@ -239,33 +240,20 @@ final class BatchProcessor {
     }
 
     /** Sends the allocator's replies, messages and log lines. Confined to the allocator's thread. */
-    static final class Outgoing {
+    record Outgoing(AllocationGossip gossip, GossipChannel channel, Callers callers) {
         private static final Logger LOG = LoggerFactory.getLogger(Outgoing.class);
-
-        private final AllocationGossip gossip;
-        private final GossipChannel channel;
-        private final Callers callers;
-
-        Outgoing(AllocationGossip gossip, GossipChannel channel, Callers callers) {
-            this.gossip = gossip;
-            this.channel = channel;
-            this.callers = callers;
-        }
 
         /** Carries out any effect but {@code Persist}, which must have been written before. */
         void carryOut(AllocatorEffect effect, Job job) {
-            if (effect instanceof Reply reply) {
-                callers.answer(reply.request(), reply.reply());
-            } else if (effect instanceof Publish publish) {
-                gossip.publish(publish.state());
-            } else if (effect instanceof Broadcast) {
-                channel.broadcast(gossip.newest());
-            } else if (effect instanceof Unicast unicast) {
-                channel.unicast(unicast.peer(), AllocationCodec.encodeMessage(unicast.message()));
-            } else if (effect instanceof Refuse refuse) {
-                job.origin().refuse(refuse.failure(), refuse.text());
-            } else if (effect instanceof Log line) {
-                log(line);
+            switch (effect) {
+                case Reply reply -> callers.answer(reply.request(), reply.reply());
+                case Publish publish -> gossip.publish(publish.state());
+                case Broadcast _ -> channel.broadcast(gossip.newest());
+                case Unicast unicast ->
+                    channel.unicast(unicast.peer(), AllocationCodec.encodeMessage(unicast.message()));
+                case Refuse refuse -> job.origin().refuse(refuse.failure(), refuse.text());
+                case Log line -> log(line);
+                case Persist _ -> {}
             }
         }
 
@@ -328,7 +316,7 @@ final class BatchProcessor {
             public void passOn(GossipData data) {}
 
             @Override
-            public void refuse(String text) {}
+            public void refuse(ConnectionFailure failure, String text) {}
         };
 
         static Job ours(AllocatorEvent event) {

@@ -316,7 +316,7 @@ class BatchProcessorTest {
         }
 
         @Override
-        public void refuse(String text) {
+        public void refuse(ConnectionFailure failure, String text) {
             story.add("refuse " + text);
         }
     }

@@ -84,9 +84,8 @@ public final class ConnectionMaker {
      * An address to dial.
      *
      * @param acceptUnknown accept any peer that answers, because the operator gave this address
-     * @param again an earlier attempt failed
      */
-    public record Dial(InetSocketAddress address, boolean acceptUnknown, boolean again) {}
+    public record Dial(InetSocketAddress address, boolean acceptUnknown) {}
 
     /**
      * A target that is not connected.
@@ -169,7 +168,7 @@ public final class ConnectionMaker {
         List<InetSocketAddress> added = hints.keySet().stream()
                 .filter(each -> !before.containsKey(each))
                 .toList();
-        added.forEach(address -> with(address, target -> target.resetBackoff(now)));
+        added.forEach(address -> retryNow(address, now));
         return added;
     }
 
@@ -240,8 +239,8 @@ public final class ConnectionMaker {
     }
 
     /** The dial failed, or the connection ended before it was added. */
-    public void failed(InetSocketAddress address, Duration now, String text) {
-        with(address, target -> target.failed(now, text, random));
+    public void failed(InetSocketAddress address, Duration now, ConnectionFailure failure, String text) {
+        with(address, target -> target.failed(now, failure, text, random));
     }
 
     /**
@@ -257,22 +256,19 @@ public final class ConnectionMaker {
 
     /** A dialled connection was added. */
     public void connected(InetSocketAddress address, PeerName remote) {
-        with(address, target -> {
-            target.connected();
-            target.leadsTo(remote);
-        });
+        with(address, target -> target.connected(remote));
     }
 
     /** A dialled connection that had been added ended. */
-    public void ended(InetSocketAddress address, Duration now, String text) {
-        with(address, target -> target.ended(now, text, random));
+    public void ended(InetSocketAddress address, Duration now, ConnectionFailure failure, String text) {
+        with(address, target -> target.ended(now, failure, text, random));
     }
 
     /** A dialled connection lost against another one to the same peer. */
     public void duplicate(InetSocketAddress address, PeerName remote, Duration now, String text) {
         with(address, target -> {
             target.leadsTo(remote);
-            target.failed(now, text, random);
+            target.failed(now, ConnectionFailure.DUPLICATE, text, random);
         });
     }
 
@@ -284,11 +280,6 @@ public final class ConnectionMaker {
     /** This peer, or another one with its name, answers at this address. */
     public void neverAgain(InetSocketAddress address, String text) {
         with(address, target -> target.neverAgain(text));
-    }
-
-    /** Attaches a code to the error that was reported last for an address. */
-    public void classify(InetSocketAddress address, ConnectionFailure failure) {
-        with(address, target -> target.classify(failure));
     }
 
     /** The code of a target's {@link Pending#error}; empty if it has no error. */
@@ -319,12 +310,10 @@ public final class ConnectionMaker {
      * @param now uptime
      * @param known every known peer
      * @param live every current connection whose remote is known
-     * @param allConnections how many connections count against the limit
      * @return what to dial now; each is answered by one of {@code failed}, {@code connected}, {@code neverAgain},
      *     {@code duplicate}, unless it is abandoned
      */
-    public List<Dial> evaluate(
-            Duration now, Iterable<PeerDescription> known, Collection<Live> live, int allConnections) {
+    public List<Dial> evaluate(Duration now, Iterable<PeerDescription> known, Collection<Live> live) {
         // Addresses worth dialling, and whether another peer is connected to each.
         Map<InetSocketAddress, Boolean> valid = new LinkedHashMap<>();
         Snapshot snapshot = Snapshot.of(live);
@@ -334,7 +323,7 @@ public final class ConnectionMaker {
         valid.forEach((address, met) -> targets.computeIfAbsent(address, _ -> new DialTarget(now, met)));
         Set<InetSocketAddress> directAddresses = directAddresses();
         suspendOrDrop(now, valid, directAddresses, snapshot);
-        return dueNow(now, directAddresses, allConnections);
+        return dueNow(now, directAddresses, live.size());
     }
 
     private void addDirect(Snapshot snapshot, Map<InetSocketAddress, Boolean> valid) {
@@ -435,14 +424,14 @@ public final class ConnectionMaker {
             // another partition that is full, too.
             boolean mayJoinParts = attempting == 0 && !target.isMet();
             if (limit > 0 && allConnections + attempting >= limit && !mayJoinParts) {
-                target.holdBack("Connection limit reached (" + limit + ")");
+                target.setError(ConnectionFailure.CONNECTION_LIMIT, "Connection limit reached (" + limit + ")");
                 continue;
             }
             target.attempt(now);
             attempting++;
             Hint hint = hints.get(entry.getKey());
             boolean acceptUnknown = directAddresses.contains(entry.getKey()) || (hint != null && hint.acceptUnknown());
-            dials.add(new Dial(entry.getKey(), acceptUnknown, !target.error().isEmpty()));
+            dials.add(new Dial(entry.getKey(), acceptUnknown));
         }
         return dials;
     }

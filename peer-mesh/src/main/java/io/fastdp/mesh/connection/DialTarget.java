@@ -76,7 +76,7 @@ final class DialTarget {
         if (state == State.SUSPENDED && !never && !error.isEmpty()) {
             // The last dial is older than the connection that has just ended, so its error no longer describes the
             // peer.
-            setError("the last connection has ended");
+            setError(ConnectionFailure.OTHER, "the last connection has ended");
         }
         state = State.WAITING;
         if (metByOthers && !met) {
@@ -89,12 +89,6 @@ final class DialTarget {
     /** Whether another peer is connected to the address, which is then within reach without a connection of ours. */
     boolean isMet() {
         return met;
-    }
-
-    /** Notes why the target is not dialled although it is due. */
-    void holdBack(String reason) {
-        error = reason;
-        failure = ConnectionFailure.CONNECTION_LIMIT;
     }
 
     /**
@@ -128,13 +122,14 @@ final class DialTarget {
         return redundant;
     }
 
-    void connected() {
+    void connected(PeerName remote) {
+        leadsTo = remote;
         never = false;
         state = State.CONNECTED;
     }
 
     /** The dial or the handshake failed, or the connection did not last. */
-    void failed(Duration now, String text, RandomGenerator random) {
+    void failed(Duration now, ConnectionFailure code, String text, RandomGenerator random) {
         if (state == State.ATTEMPTING) {
             never = false;
         }
@@ -143,28 +138,28 @@ final class DialTarget {
         Duration longer = interval.multipliedBy(3).dividedBy(2);
         interval = longer.compareTo(LONGEST_INTERVAL) < 0 ? longer : LONGEST_INTERVAL;
         state = State.WAITING;
-        setError(text);
+        setError(code, text);
     }
 
     /** A connection ended: one that was stable is dialled again at once. */
-    void ended(Duration now, String text, RandomGenerator random) {
+    void ended(Duration now, ConnectionFailure code, String text, RandomGenerator random) {
         if (now.minus(dialledAt).compareTo(WORKED) >= 0) {
             interval = FIRST_INTERVAL;
         }
         if (now.minus(due).compareTo(STABLE) <= 0) {
-            failed(now, text, random);
+            failed(now, code, text, random);
             return;
         }
         due = now;
         interval = FIRST_INTERVAL;
         state = State.WAITING;
-        setError(text);
+        setError(code, text);
     }
 
     void neverAgain(String text) {
         never = true;
         state = State.WAITING;
-        setError(text);
+        setError(ConnectionFailure.OTHER, text);
     }
 
     /**
@@ -201,13 +196,9 @@ final class DialTarget {
         return error;
     }
 
-    private void setError(String text) {
+    /** Notes why the last dial has failed, or why the target is not dialled although it is due. */
+    void setError(ConnectionFailure code, String text) {
         error = text;
-        failure = ConnectionFailure.OTHER;
-    }
-
-    /** Sets the code of the current {@link #error}. */
-    void classify(ConnectionFailure code) {
         failure = code;
     }
 

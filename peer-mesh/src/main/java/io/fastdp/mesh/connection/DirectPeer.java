@@ -18,11 +18,6 @@ public record DirectPeer(String given, InetAddress address, OptionalInt port, Li
         addresses = List.copyOf(addresses);
     }
 
-    /** A peer with one address. */
-    public DirectPeer(String given, InetAddress address, OptionalInt port) {
-        this(given, address, port, List.of(address));
-    }
-
     InetSocketAddress socketAddress(int defaultPort) {
         return new InetSocketAddress(address, port.orElse(defaultPort));
     }

@@ -3,7 +3,6 @@ package io.fastdp.mesh.connection;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,26 +16,12 @@ import java.util.regex.Pattern;
  */
 public record Subnet(InetAddress member, int prefixLength, String text) {
 
-    private static final Pattern CIDR = Pattern.compile("([^/]+)/(\\d{1,3})");
     private static final Pattern IPV4 = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})");
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]+");
 
     public Subnet {
         if (prefixLength < 0 || prefixLength > member.getAddress().length * Byte.SIZE) {
             throw new IllegalArgumentException("invalid CIDR address: " + text);
-        }
-    }
-
-    /** Parses {@code 10.0.0.0/8} or {@code fd00::/8}. */
-    public static Subnet parse(String cidr) {
-        Matcher matcher = CIDR.matcher(cidr);
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException("invalid CIDR address: " + cidr);
-        }
-        try {
-            return new Subnet(literal(matcher.group(1)), Integer.parseInt(matcher.group(2)), cidr);
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("invalid CIDR address: " + cidr, e);
         }
     }
 
@@ -66,23 +51,14 @@ public record Subnet(InetAddress member, int prefixLength, String text) {
             }
             return InetAddress.getByAddress(octets);
         }
-        int address = 0;
+        byte[] address = new byte[4];
         for (int group = 1; group <= 4; group++) {
             int octet = Integer.parseInt(matcher.group(group));
             if (octet > 255) {
                 throw new UnknownHostException(text);
             }
-            address = (address << 8) | octet;
+            address[group - 1] = (byte) octet;
         }
-        return ipv4(address);
-    }
-
-    private static InetAddress ipv4(int address) {
-        try {
-            return InetAddress.getByAddress(
-                    ByteBuffer.allocate(Integer.BYTES).putInt(address).array());
-        } catch (UnknownHostException e) {
-            throw new AssertionError("four octets are an address", e);
-        }
+        return InetAddress.getByAddress(address);
     }
 }

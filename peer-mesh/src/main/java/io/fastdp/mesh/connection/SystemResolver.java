@@ -16,15 +16,7 @@ import java.util.stream.Stream;
 public final class SystemResolver implements NameResolver {
     @Override
     public CompletionStage<InetAddress> resolve(String host) {
-        CompletableFuture<InetAddress> result = new CompletableFuture<>();
-        var _ = resolveAll(host).whenComplete((all, error) -> {
-            if (error == null) {
-                result.complete(all.get(0));
-            } else {
-                result.completeExceptionally(error);
-            }
-        });
-        return result;
+        return resolveAll(host).thenApply(List::getFirst);
     }
 
     /** IPv4 addresses come first, because every peer's overlays support IPv4. */
@@ -33,13 +25,10 @@ public final class SystemResolver implements NameResolver {
         CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
         try {
             result.complete(List.of(Subnet.literal(host)));
-            return result;
         } catch (UnknownHostException noLiteral) {
-            Thread thread = new Thread(() -> lookUp(host, result), "fastdp-resolve");
-            thread.setDaemon(true);
-            thread.start();
-            return result;
+            Thread.ofPlatform().name("fastdp-resolve").daemon().start(() -> lookUp(host, result));
         }
+        return result;
     }
 
     private static void lookUp(String host, CompletableFuture<List<InetAddress>> result) {
@@ -48,13 +37,10 @@ public final class SystemResolver implements NameResolver {
                     .distinct()
                     .sorted(Comparator.comparing(address -> address instanceof Inet6Address))
                     .toList());
-
         } catch (UnknownHostException e) {
             UnknownHostException worded = new UnknownHostException("lookup " + host + ": no such host");
             worded.initCause(e);
             result.completeExceptionally(worded);
-        } catch (SecurityException e) {
-            result.completeExceptionally(e);
         }
     }
 }

@@ -18,14 +18,10 @@ public interface Delivery {
     /**
      * Closes the connection the payload came through, and nothing else.
      *
+     * @param failure the code that the connection's status shows
      * @param text why, for the log and the status
      */
-    void refuse(String text);
-
-    /** The same with the code that the connection's status shows. */
-    default void refuse(ConnectionFailure failure, String text) {
-        refuse(text);
-    }
+    void refuse(ConnectionFailure failure, String text);
 
     /**
      * Asks the neighbour that the payload came from for the whole part of an owner, if it compares states: see {@link

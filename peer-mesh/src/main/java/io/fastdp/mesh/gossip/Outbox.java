@@ -5,10 +5,10 @@ import io.fastdp.mesh.wire.Octets;
 import io.fastdp.mesh.wire.ProtocolMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,7 @@ public final class Outbox {
     static final int SOURCES = 4096;
 
     private final PeerName self;
-    private final Map<String, Pending> channels = new LinkedHashMap<>();
+    private final SequencedMap<String, Pending> channels = new LinkedHashMap<>();
     private final Deque<ProtocolMessage> encoded = new ArrayDeque<>();
 
     /** An empty outbox; {@code self} is named as the sender of each gossip. */
@@ -40,12 +40,10 @@ public final class Outbox {
 
     /** Adds a broadcast that began at {@code source}. */
     public void broadcast(String channel, PeerName source, GossipData data) {
-        Map<PeerName, GossipData> broadcasts = pending(channel).broadcasts;
+        SequencedMap<PeerName, GossipData> broadcasts = pending(channel).broadcasts;
         broadcasts.merge(source, data, GossipData::merge);
         if (broadcasts.size() > SOURCES) {
-            Iterator<PeerName> oldest = broadcasts.keySet().iterator();
-            oldest.next();
-            oldest.remove();
+            broadcasts.pollFirstEntry();
         }
     }
 
@@ -58,7 +56,7 @@ public final class Outbox {
     }
 
     private void encodeOne() {
-        Map.Entry<String, Pending> entry = channels.entrySet().iterator().next();
+        Map.Entry<String, Pending> entry = channels.firstEntry();
         String channel = entry.getKey();
         Pending pending = entry.getValue();
         GossipData gossip = pending.gossip;
@@ -67,15 +65,10 @@ public final class Outbox {
             gossip.encode()
                     .forEach(payload -> encoded.add(new ProtocolMessage.Gossip(channel, self, Octets.of(payload))));
         } else if (!pending.broadcasts.isEmpty()) {
-            Iterator<Map.Entry<PeerName, GossipData>> each =
-                    pending.broadcasts.entrySet().iterator();
-            Map.Entry<PeerName, GossipData> broadcast = each.next();
-            each.remove();
-            broadcast
-                    .getValue()
-                    .encode()
-                    .forEach(payload -> encoded.add(
-                            new ProtocolMessage.GossipBroadcast(channel, broadcast.getKey(), Octets.of(payload))));
+            Map.Entry<PeerName, GossipData> broadcast = pending.broadcasts.pollFirstEntry();
+            for (byte[] payload : broadcast.getValue().encode()) {
+                encoded.add(new ProtocolMessage.GossipBroadcast(channel, broadcast.getKey(), Octets.of(payload)));
+            }
         }
         channels.remove(channel);
         if (!pending.broadcasts.isEmpty()) {
@@ -89,6 +82,6 @@ public final class Outbox {
 
     private static final class Pending {
         private @Nullable GossipData gossip;
-        private final Map<PeerName, GossipData> broadcasts = new LinkedHashMap<>();
+        private final SequencedMap<PeerName, GossipData> broadcasts = new LinkedHashMap<>();
     }
 }

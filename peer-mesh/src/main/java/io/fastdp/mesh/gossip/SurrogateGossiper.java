@@ -6,11 +6,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 
 /**
@@ -24,7 +23,7 @@ public final class SurrogateGossiper implements Gossiper {
     private static final int REMEMBERED = 1024;
 
     private final Supplier<Duration> uptime;
-    private final Map<ByteBuffer, Duration> seen = new LinkedHashMap<>();
+    private final SequencedMap<ByteBuffer, Duration> seen = new LinkedHashMap<>();
 
     /** A surrogate that reads the mesh loop's clock. */
     public SurrogateGossiper(Supplier<Duration> uptime) {
@@ -47,9 +46,7 @@ public final class SurrogateGossiper implements Gossiper {
             return Optional.empty();
         }
         if (seen.size() > REMEMBERED) {
-            Iterator<ByteBuffer> oldest = seen.keySet().iterator();
-            oldest.next();
-            oldest.remove();
+            seen.pollFirstEntry();
         }
         return Optional.of(new Payloads(List.of(payload)));
     }

@@ -2,6 +2,8 @@ package io.fastdp.mesh.peer;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -19,6 +21,7 @@ public record PeerName(long value) implements Comparable<PeerName> {
     public static final PeerName UNKNOWN = new PeerName(0);
 
     private static final long MAX = (1L << (8 * LENGTH)) - 1;
+    private static final HexFormat TEXT_FORM = HexFormat.ofDelimiter(":");
 
     public PeerName {
         if (value < 0 || value > MAX) {
@@ -60,9 +63,7 @@ public record PeerName(long value) implements Comparable<PeerName> {
             if (missing < 1) {
                 throw invalid(text);
             }
-            for (int i = 0; i < missing; i++) {
-                groups.add(0);
-            }
+            groups.addAll(Collections.nCopies(missing, 0));
             groups.addAll(tail);
         }
         if (groups.size() != LENGTH) {
@@ -85,19 +86,10 @@ public record PeerName(long value) implements Comparable<PeerName> {
     }
 
     private static int group(String digits, String whole) {
-        if (digits.isEmpty() || digits.length() > 2) {
+        if (digits.isEmpty() || digits.length() > 2 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
             throw invalid(whole);
         }
-        int value = 0;
-        for (int i = 0; i < digits.length(); i++) {
-            char c = digits.charAt(i);
-            int digit = c < 0x80 ? Character.digit(c, 16) : -1;
-            if (digit < 0) {
-                throw invalid(whole);
-            }
-            value = value << 4 | digit;
-        }
-        return value;
+        return HexFormat.fromHexDigits(digits);
     }
 
     private static IllegalArgumentException invalid(String text) {
@@ -138,14 +130,6 @@ public record PeerName(long value) implements Comparable<PeerName> {
     /** The full text form, lower case, two digits a group. */
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder(3 * LENGTH - 1);
-        for (int shift = 8 * (LENGTH - 1); shift >= 0; shift -= 8) {
-            int octet = (int) (value >>> shift) & 0xff;
-            text.append(Character.forDigit(octet >> 4, 16)).append(Character.forDigit(octet & 0xf, 16));
-            if (shift > 0) {
-                text.append(':');
-            }
-        }
-        return text.toString();
+        return TEXT_FORM.formatHex(toBytes());
     }
 }

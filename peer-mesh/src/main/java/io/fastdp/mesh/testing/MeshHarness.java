@@ -4,7 +4,6 @@ import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.MeshEnvironment;
 import io.fastdp.mesh.MeshEvent;
-import io.fastdp.mesh.connection.NameResolver;
 import io.fastdp.mesh.connection.SystemResolver;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
@@ -117,8 +116,7 @@ public final class MeshHarness {
             PeerUid uid = PeerUid.of(network.random().nextLong() | 1);
             MeshConfig.Identity identity =
                     new MeshConfig.Identity(PeerName.of(number), "host" + number, uid, Optional.empty());
-            NameResolver resolver = new SystemResolver();
-            MeshEnvironment environment = new MeshEnvironment(network.random(), this::key, resolver);
+            MeshEnvironment environment = new MeshEnvironment(network.random(), this::key, new SystemResolver());
             return Mesh.create(
                     change.apply(MeshConfig.of(identity)), network.host(address()), environment, overlay, events::add);
         }

@@ -3,7 +3,6 @@ package io.fastdp.mesh.topology;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,7 +19,7 @@ public final class ShortIdTable {
     private final NavigableMap<ShortId, PeerName> owners;
 
     private ShortIdTable(NavigableMap<ShortId, PeerName> owners) {
-        this.owners = Collections.unmodifiableNavigableMap(owners);
+        this.owners = owners;
     }
 
     static ShortIdTable of(Collection<PeerDescription> peers) {
@@ -41,11 +40,6 @@ public final class ShortIdTable {
     /** The peer that a tunnel id with this short id means. */
     public Optional<PeerName> owner(ShortId shortId) {
         return Optional.ofNullable(owners.get(shortId));
-    }
-
-    /** All owned short ids. */
-    public NavigableMap<ShortId, PeerName> owners() {
-        return owners;
     }
 
     /**

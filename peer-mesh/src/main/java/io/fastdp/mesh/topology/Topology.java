@@ -106,7 +106,7 @@ public final class Topology {
      * which a local connection in some state still refers to.
      */
     public PeerRemoval collect(Set<PeerName> keep) {
-        Set<PeerName> reachable = Reachability.from(this);
+        Set<PeerName> reachable = reachable();
         NavigableMap<PeerName, PeerDescription> kept = new TreeMap<>();
         List<PeerDescription> removed = new ArrayList<>();
         peers.forEach((name, peer) -> {
@@ -117,6 +117,25 @@ public final class Topology {
             }
         });
         return removed.isEmpty() ? new PeerRemoval(this, removed) : new PeerRemoval(new Topology(self, kept), removed);
+    }
+
+    /** Finds the peers that are reachable over described connections, established or not. */
+    private Set<PeerName> reachable() {
+        Set<PeerName> met = new HashSet<>(Set.of(self));
+        Deque<PeerDescription> open = new ArrayDeque<>(List.of(self()));
+        int found = 1;
+        // In a full mesh the own description leads to all peers.
+        while (!open.isEmpty() && found < peers.size()) {
+            ConnectionList connections = open.remove().packed();
+            for (int i = 0; i < connections.size(); i++) {
+                PeerName remote = connections.remote(i);
+                if (met.add(remote) && peers.containsKey(remote)) {
+                    open.add(known(remote));
+                    found++;
+                }
+            }
+        }
+        return met;
     }
 
     /** Adds a newly connected peer, without connections, unless it is known: only gossip changes a known peer. */
@@ -223,30 +242,5 @@ public final class Topology {
     @Override
     public String toString() {
         return "Topology of " + self + ": " + peers.values();
-    }
-
-    /** Finds the peers that are reachable over described connections, established or not. */
-    static final class Reachability {
-        private Reachability() {}
-
-        static Set<PeerName> from(Topology topology) {
-            Set<PeerName> met = new HashSet<>();
-            Deque<PeerDescription> open = new ArrayDeque<>();
-            met.add(topology.self().name());
-            open.add(topology.self());
-            int found = 1;
-            // In a full mesh the own description leads to all peers.
-            while (!open.isEmpty() && found < topology.peers.size()) {
-                ConnectionList connections = open.remove().packed();
-                for (int i = 0; i < connections.size(); i++) {
-                    PeerName remote = connections.remote(i);
-                    if (met.add(remote) && topology.peers.containsKey(remote)) {
-                        open.add(topology.known(remote));
-                        found++;
-                    }
-                }
-            }
-            return met;
-        }
     }
 }

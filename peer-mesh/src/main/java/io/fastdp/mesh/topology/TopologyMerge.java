@@ -25,15 +25,13 @@ import java.util.TreeSet;
  * @param ownVersionRaised the update described this peer as it was before a restart, so this peer's version was raised
  *     above the received one
  * @param shortIdLost a peer with a lower name now claims this peer's short id
- * @param refused how many unknown peers were left out because the topology is at its limit, {@link Topology#MOST_PEERS}
  */
 public record TopologyMerge(
         Topology topology,
         NavigableSet<PeerName> received,
         NavigableSet<PeerName> improved,
         boolean ownVersionRaised,
-        boolean shortIdLost,
-        int refused) {
+        boolean shortIdLost) {
     public TopologyMerge {
         received = copy(received);
         improved = copy(improved);

@@ -1,11 +1,9 @@
 package io.fastdp.mesh.topology;
 
 import io.fastdp.mesh.peer.PeerName;
-import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,6 @@ final class TopologyMerger {
     private final NavigableMap<PeerName, PeerDescription> peers;
     private final NavigableSet<PeerName> received = new TreeSet<>();
     private final NavigableSet<PeerName> improved = new TreeSet<>();
-    private final Set<PeerName> refused = new HashSet<>();
     private long ownVersion;
 
     private TopologyMerger(Topology before) {
@@ -81,11 +78,7 @@ final class TopologyMerger {
     }
 
     private boolean hasRoomFor(PeerName name) {
-        if (peers.size() < Topology.MOST_PEERS || peers.containsKey(name)) {
-            return true;
-        }
-        refused.add(name);
-        return false;
+        return peers.size() < Topology.MOST_PEERS || peers.containsKey(name);
     }
 
     private TopologyMerge outcome() {
@@ -93,6 +86,6 @@ final class TopologyMerger {
         Topology merged = before.with(peers, improved);
         Topology after = raised ? merged.withOwnVersion(ownVersion) : merged;
         boolean shortIdLost = after.lostShortId() && !before.lostShortId();
-        return new TopologyMerge(after, received, improved, raised, shortIdLost, refused.size());
+        return new TopologyMerge(after, received, improved, raised, shortIdLost);
     }
 }

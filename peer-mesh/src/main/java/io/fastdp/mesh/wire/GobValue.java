@@ -119,12 +119,10 @@ public final class GobValue {
     }
 
     private void skipDefined(Definition definition) throws ProtocolException {
-        if (definition instanceof StructDefinition struct) {
-            readStruct(struct, (name, value) -> value.skip());
-        } else if (definition instanceof SliceDefinition slice) {
-            readSlice(slice, GobValue::skip);
-        } else if (definition instanceof MapDefinition map) {
-            readMap(map, (key, value) -> value.skip());
+        switch (definition) {
+            case StructDefinition struct -> readStruct(struct, (name, value) -> value.skip());
+            case SliceDefinition slice -> readSlice(slice, GobValue::skip);
+            case MapDefinition map -> readMap(map, (key, value) -> value.skip());
         }
     }
 

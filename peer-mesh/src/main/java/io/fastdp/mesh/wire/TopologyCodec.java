@@ -79,7 +79,7 @@ public final class TopologyCodec {
                 parts.add(new ArrayList<>());
                 size = 0;
             }
-            parts.get(parts.size() - 1).add(peer);
+            parts.getLast().add(peer);
             size += octets;
         }
         return parts;

@@ -28,7 +28,7 @@ class ConnectionMakerTest {
     void newTargetIsDialledAtOnceWithOurPort() {
         maker.connect(List.of(direct("10.0.0.2", OptionalInt.empty())), false);
 
-        assertThat(evaluate(START)).containsExactly(new ConnectionMaker.Dial(at("10.0.0.2", 6783), true, false));
+        assertThat(evaluate(START)).containsExactly(new ConnectionMaker.Dial(at("10.0.0.2", 6783), true));
         assertThat(evaluate(START)).isEmpty();
     }
 
@@ -39,7 +39,7 @@ class ConnectionMakerTest {
         double interval = 2;
         for (int attempt = 0; attempt < 25; attempt++) {
             assertThat(evaluate(now)).hasSize(1);
-            maker.failed(at("10.0.0.2", 6783), now, "no");
+            maker.failed(at("10.0.0.2", 6783), now, ConnectionFailure.OTHER, "no");
 
             double wait = maker.nextTry().orElseThrow().minus(now).toMillis() / 1000.0;
 
@@ -57,10 +57,10 @@ class ConnectionMakerTest {
         maker.connected(at("10.0.0.2", 6783), OTHER);
         Duration later = START.plusSeconds(61);
 
-        maker.ended(at("10.0.0.2", 6783), later, "EOF");
+        maker.ended(at("10.0.0.2", 6783), later, ConnectionFailure.OTHER, "EOF");
         List<ConnectionMaker.Dial> afterStable = evaluate(later);
         maker.connected(at("10.0.0.2", 6783), OTHER);
-        maker.ended(at("10.0.0.2", 6783), later.plusSeconds(1), "EOF");
+        maker.ended(at("10.0.0.2", 6783), later.plusSeconds(1), ConnectionFailure.OTHER, "EOF");
         List<ConnectionMaker.Dial> afterShort = evaluate(later.plusSeconds(1));
 
         assertThat(afterStable).hasSize(1);
@@ -72,7 +72,7 @@ class ConnectionMakerTest {
         maker.connect(List.of(direct("10.0.0.2", OptionalInt.empty())), false);
         ConnectionMaker.Live inbound = new ConnectionMaker.Live(OTHER, at("10.0.0.2", 40000), false);
 
-        assertThat(maker.evaluate(START, List.of(), List.of(inbound), 1)).isEmpty();
+        assertThat(maker.evaluate(START, List.of(), List.of(inbound))).isEmpty();
         assertThat(evaluate(START)).hasSize(1);
     }
 
@@ -81,9 +81,8 @@ class ConnectionMakerTest {
         InetSocketAddress address = at("10.0.0.2", 6783);
         maker.connect(List.of(direct("10.0.0.2", OptionalInt.empty())), false);
         evaluate(START);
-        maker.failed(address, START, "connection refused");
-        maker.classify(address, ConnectionFailure.DIAL_REFUSED);
-        maker.evaluate(START, List.of(), List.of(new ConnectionMaker.Live(OTHER, at("10.0.0.2", 40000), false)), 1);
+        maker.failed(address, START, ConnectionFailure.DIAL_REFUSED, "connection refused");
+        maker.evaluate(START, List.of(), List.of(new ConnectionMaker.Live(OTHER, at("10.0.0.2", 40000), false)));
 
         evaluate(START.plusSeconds(60));
 
@@ -104,13 +103,13 @@ class ConnectionMakerTest {
                         new ConnectionSummary(PeerName.of(5), "no address", true, true)));
         ConnectionMaker.Live live = new ConnectionMaker.Live(OTHER, at("10.0.0.2", 6783), true);
 
-        List<ConnectionMaker.Dial> dials = maker.evaluate(START, List.of(other), List.of(live), 1);
+        List<ConnectionMaker.Dial> dials = maker.evaluate(START, List.of(other), List.of(live));
 
         assertThat(dials)
                 .containsExactlyInAnyOrder(
-                        new ConnectionMaker.Dial(at("10.0.0.3", 7000), false, false),
-                        new ConnectionMaker.Dial(at("10.0.0.4", 6783), false, false));
-        assertThat(maker(false, 0).evaluate(START, List.of(other), List.of(live), 1))
+                        new ConnectionMaker.Dial(at("10.0.0.3", 7000), false),
+                        new ConnectionMaker.Dial(at("10.0.0.4", 6783), false));
+        assertThat(maker(false, 0).evaluate(START, List.of(other), List.of(live)))
                 .isEmpty();
     }
 
@@ -128,21 +127,22 @@ class ConnectionMakerTest {
 
         assertThat(other.connections()).noneMatch(ConnectionSummary::outbound);
         assertThat(dialled.described().plain()).isEqualTo(dialled);
-        assertThat(maker.evaluate(START, List.of(other), live, 1))
+        assertThat(maker.evaluate(START, List.of(other), live))
                 .map(ConnectionMaker.Dial::address)
                 .containsExactlyInAnyOrder(at("fd00::3", 7000), at("fd00::4", 6783));
-        assertThat(without.evaluate(START, List.of(other), live, 1)).isEmpty();
+        assertThat(without.evaluate(START, List.of(other), live)).isEmpty();
     }
 
     @Test
     void addressesOfANameAreTriedAtOnceAndThenAfterAPause() {
         List<InetAddress> all = List.of(ip("fd00::2"), ip("10.0.0.2"));
-        maker.connect(List.of(new DirectPeer("node", ip("10.0.0.2"), OptionalInt.empty())), false);
+        maker.connect(
+                List.of(new DirectPeer("node", ip("10.0.0.2"), OptionalInt.empty(), List.of(ip("10.0.0.2")))), false);
 
         for (String address : List.of("10.0.0.2", "fd00::2")) {
             assertThat(evaluate(START)).map(ConnectionMaker.Dial::address).containsExactly(at(address, 6783));
-            maker.failed(at(address, 6783), START, "no");
-            maker.tryNext(new DirectPeer("node", ip(address), OptionalInt.empty()), all, START);
+            maker.failed(at(address, 6783), START, ConnectionFailure.OTHER, "no");
+            maker.tryNext(new DirectPeer("node", ip(address), OptionalInt.empty(), List.of(ip(address))), all, START);
         }
 
         assertThat(evaluate(START)).isEmpty();
@@ -160,8 +160,9 @@ class ConnectionMakerTest {
                         direct("10.0.0.3", OptionalInt.empty()),
                         direct("10.0.0.4", OptionalInt.empty())),
                 false);
+        ConnectionMaker.Live live = new ConnectionMaker.Live(OTHER, at("10.0.0.9", 40000), false);
 
-        assertThat(limited.evaluate(START, List.of(), List.of(), 1)).hasSize(1);
+        assertThat(limited.evaluate(START, List.of(), List.of(live))).hasSize(1);
         assertThat(limited.pending())
                 .extracting(ConnectionMaker.Pending::error)
                 .contains("Connection limit reached (2)");
@@ -179,7 +180,7 @@ class ConnectionMakerTest {
                 .toList();
         PeerDescription liar = new PeerDescription(PeerSummary.placeholder(OTHER), many);
 
-        assertThat(maker.evaluate(START, List.of(liar), List.of(), 0)).hasSize(ConnectionMaker.ATTEMPTS_AT_ONCE);
+        assertThat(maker.evaluate(START, List.of(liar), List.of())).hasSize(ConnectionMaker.ATTEMPTS_AT_ONCE);
     }
 
     @Test
@@ -201,9 +202,9 @@ class ConnectionMakerTest {
 
         assertThat(evaluate(START.plusSeconds(1), met(false))).isEmpty();
         List<ConnectionMaker.Dial> dials = evaluate(START.plusSeconds(2), met(true));
-        maker.failed(at("10.0.0.2", 6783), START.plusSeconds(2), "no");
+        maker.failed(at("10.0.0.2", 6783), START.plusSeconds(2), ConnectionFailure.OTHER, "no");
 
-        assertThat(dials).containsExactly(new ConnectionMaker.Dial(at("10.0.0.2", 6783), true, true));
+        assertThat(dials).containsExactly(new ConnectionMaker.Dial(at("10.0.0.2", 6783), true));
         assertThat(maker.nextTry().orElseThrow()).isLessThan(START.plusSeconds(6));
     }
 
@@ -213,7 +214,7 @@ class ConnectionMakerTest {
         evaluate(START, met(true));
         maker.connected(at("10.0.0.2", 6783), OTHER);
 
-        maker.ended(at("10.0.0.2", 6783), START.plusSeconds(1), "EOF");
+        maker.ended(at("10.0.0.2", 6783), START.plusSeconds(1), ConnectionFailure.OTHER, "EOF");
 
         assertThat(evaluate(START.plusSeconds(1), met(true))).isEmpty();
     }
@@ -222,7 +223,7 @@ class ConnectionMakerTest {
     void replacedDirectPeersAreDropped() {
         maker.connect(List.of(direct("10.0.0.2", OptionalInt.empty())), false);
         evaluate(START);
-        maker.failed(at("10.0.0.2", 6783), START, "no");
+        maker.failed(at("10.0.0.2", 6783), START, ConnectionFailure.OTHER, "no");
 
         maker.connect(List.of(direct("10.0.0.3", OptionalInt.of(7000))), true);
         evaluate(START);
@@ -232,7 +233,7 @@ class ConnectionMakerTest {
     }
 
     private List<ConnectionMaker.Dial> evaluate(Duration now, PeerDescription... known) {
-        return maker.evaluate(now, List.of(known), List.of(), 0);
+        return maker.evaluate(now, List.of(known), List.of());
     }
 
     /** A third peer that has a connection to the other one. */
@@ -245,7 +246,7 @@ class ConnectionMakerTest {
     private void failUntilItWaitsForMinutes() {
         for (int attempt = 0; attempt < 25; attempt++) {
             evaluate(START.plusDays(attempt - 25));
-            maker.failed(at("10.0.0.2", 6783), START, "no");
+            maker.failed(at("10.0.0.2", 6783), START, ConnectionFailure.OTHER, "no");
         }
     }
 
@@ -254,7 +255,7 @@ class ConnectionMakerTest {
     }
 
     private static DirectPeer direct(String address, OptionalInt port) {
-        return new DirectPeer(address, ip(address), port);
+        return new DirectPeer(address, ip(address), port, List.of(ip(address)));
     }
 
     private static InetSocketAddress at(String address, int port) {

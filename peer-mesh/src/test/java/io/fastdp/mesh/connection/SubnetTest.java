@@ -23,14 +23,19 @@ class SubnetTest {
         "0.0.0.0/0, fd00::1, false"
     })
     void containsItsAddresses(String subnet, String address, boolean contained) throws UnknownHostException {
-        assertThat(Subnet.parse(subnet).contains(Subnet.literal(address))).isEqualTo(contained);
+        assertThat(subnet(subnet).contains(Subnet.literal(address))).isEqualTo(contained);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"", "10.0.0.0", "10.0.0/8", "10.0.0.256/8", "10.0.0.0/33", "a.b.c.d/8", "::/129", "fd00:::/8"})
-    void refusesAnInvalidSubnet(String text) {
-        assertThatThrownBy(() -> Subnet.parse(text))
+    @ValueSource(strings = {"", "10.0.0", "10.0.0.256", "a.b.c.d", "fd00:::"})
+    void refusesAnInvalidLiteral(String text) {
+        assertThatThrownBy(() -> Subnet.literal(text)).isInstanceOf(UnknownHostException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.0/33", "::/129"})
+    void refusesATooLongPrefix(String text) {
+        assertThatThrownBy(() -> subnet(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("invalid CIDR address: " + text);
     }
@@ -45,5 +50,10 @@ class SubnetTest {
         assertThat(Addresses.parse("[::1]:6783")).hasToString("/[0:0:0:0:0:0:0:1]:6783");
         assertThat(Addresses.parse("::1:6783")).isNull();
         assertThat(Addresses.parse("[10.0.0.1]:6783")).isNull();
+    }
+
+    private static Subnet subnet(String cidr) throws UnknownHostException {
+        String[] parts = cidr.split("/", -1);
+        return new Subnet(Subnet.literal(parts[0]), Integer.parseInt(parts[1]), cidr);
     }
 }

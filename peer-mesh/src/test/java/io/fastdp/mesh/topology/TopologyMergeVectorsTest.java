@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,7 +80,10 @@ class TopologyMergeVectorsTest {
 
     private static Map<String, String> shortIds(Topology topology) {
         Map<String, String> owners = new TreeMap<>();
-        topology.shortIds().owners().forEach((id, owner) -> owners.put(id.toString(), owner.toString()));
+        IntStream.range(0, ShortId.COUNT)
+                .mapToObj(ShortId::of)
+                .forEach(id ->
+                        topology.shortIds().owner(id).ifPresent(owner -> owners.put(id.toString(), owner.toString())));
         return owners;
     }
 

@@ -143,7 +143,6 @@ class TopologyTest {
         TopologyMerge merge = Topology.of(summary(1, 0)).merge(List.of(peer(2, 1, invented)));
 
         assertThat(merge.topology().peers()).hasSize(Topology.MOST_PEERS);
-        assertThat(merge.refused()).isEqualTo(invented.length + 2 - Topology.MOST_PEERS);
         assertThat(Routes.of(merge.topology()).unicastAllTable()).hasSize(1);
         assertThat(merge.topology().merge(List.of(peer(2, 2))).improved()).containsExactly(name(2));
         assertThat(merge.topology()
