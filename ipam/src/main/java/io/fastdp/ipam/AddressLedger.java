@@ -254,14 +254,13 @@ final class AddressLedger {
         OptionalLong taken = space.allocate(recentReleases.subtractFrom(unquarantined, now));
         taken = taken.isPresent() ? taken : space.allocate(unquarantined);
         taken = taken.isPresent() ? taken : space.allocate(usable(within));
-        Optional<Cidr> found = taken.stream()
-                .mapToObj(address -> new Cidr(Ipv4.ofLong(address), prefixLength))
-                .findFirst();
-        found.ifPresent(address -> {
-            assignments.add(identifier, container, address);
-            touched.add(identifier);
-        });
-        return found;
+        if (taken.isEmpty()) {
+            return Optional.empty();
+        }
+        Cidr address = new Cidr(Ipv4.ofLong(taken.getAsLong()), prefixLength);
+        assignments.add(identifier, container, address);
+        touched.add(identifier);
+        return Optional.of(address);
     }
 
     /** Whether {@link #place} can record this address, which has no owner here, as in use. */
@@ -335,7 +334,7 @@ final class AddressLedger {
      * of our entries.
      */
     void reportFree() {
-        if (!ring.isEmpty() && !outdated && unconfirmedRanges.ranges().isEmpty()) {
+        if (!ring.isEmpty() && !isUnconfirmed()) {
             Ring before = ring;
             ring = ring.reportFree(splitBrainPeers.isEmpty() ? this::usableFreeIn : span -> 0);
             structureChanged |= !ring.equals(before);
@@ -411,6 +410,11 @@ final class AddressLedger {
     /** Whether the records may be older than those of other peers. */
     boolean isOutdated() {
         return outdated;
+    }
+
+    /** Whether other peers have yet to confirm the records, or some of our ranges. */
+    boolean isUnconfirmed() {
+        return outdated || !unconfirmedRanges.isEmpty();
     }
 
     /** All other owners have answered, so the ring is up to date. */

@@ -4,7 +4,7 @@ import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /**
  * Remembers the addresses that are released while another peer is unreachable, so that they are allocated last. Their
@@ -18,7 +18,7 @@ final class AddressQuarantine {
     /** A peer sends its requests as soon as it sees us, and repeats them on each of its ticks. */
     private static final int TICKS_AFTER_RECONNECTING = 2;
 
-    private final Set<Long> addresses = new LinkedHashSet<>();
+    private final SequencedSet<Long> addresses = new LinkedHashSet<>();
     private int ticksLeft;
 
     /** Begins or prolongs the quarantine. */
@@ -35,7 +35,7 @@ final class AddressQuarantine {
 
     void onReleased(long address) {
         if (ticksLeft > 0 && addresses.add(address) && addresses.size() > MAX_ADDRESSES) {
-            addresses.remove(addresses.iterator().next());
+            addresses.removeFirst();
         }
     }
 

@@ -71,12 +71,8 @@ public final class Allocator implements AllocatorLogic {
         this.ringReceiver = new RingReceiver(ledger, peers, outbox, election, exchange, takeover::hasHeard);
         this.queries = new StateQueryScheduler(ledger, peers, outbox);
         this.clashes = new AddressConflictDetector(ledger, peers, outbox);
-        DeadContainers containers = new DeadContainers(ledger, outbox);
         this.startup = new AllocatorStartup(config, ledger, outbox, election, takeover, exchange);
-        AllocationRequestHandler allocations = new AllocationRequestHandler(config, ledger, outbox, exchange, election);
-        ClaimRequestHandler claims =
-                new ClaimRequestHandler(config, ledger, peers, outbox, exchange, election, containers::isDead);
-        this.requests = new RequestHandler(ledger, peers, outbox, exchange, election, containers, allocations, claims);
+        this.requests = new RequestHandler(config, ledger, peers, outbox, exchange, election, takeover);
         this.view = new AllocatorStatusBuilder(config, ledger, peers, election, requests.pending());
     }
 
@@ -111,11 +107,6 @@ public final class Allocator implements AllocatorLogic {
     /** Dispatches the event. {@code now} is monotonic time, and {@code clock} is the wall clock in seconds. */
     private void pass(AllocatorEvent event, Instant now, long clock) {
         switch (event) {
-            case AllocatorEvent.TakeOver takeOver ->
-                requests.unlessShutDown(takeOver, () -> takeover.takeOver(takeOver.request(), takeOver.peer()));
-            case AllocatorEvent.PeerDeclaredGone gone ->
-                requests.unlessShutDown(
-                        gone, () -> takeover.declareGone(gone.request(), gone.peer(), gone.remaining(), now));
             case Request request -> requests.handle(request, now);
             case StateReceived received -> take(received.source(), received.state(), false, now);
             case MessageReceived received -> message(received, now);
@@ -124,29 +115,7 @@ public final class Allocator implements AllocatorLogic {
                 startup.start(start, now);
                 quarantineIfSeparated();
             }
-            default -> notice(event, now);
-        }
-        if (ledger.takeSpaceChanged()) {
-            clashes.prune(now);
-            exchange.grantWanted(now);
-            requests.retry(now, false);
-            ledger.takeSpaceChanged();
-        }
-    }
-
-    private void notice(AllocatorEvent event, Instant now) {
-        switch (event) {
-            case PeersReachable reachable -> {
-                Set<PeerName> before = peers.reachable();
-                takeover.meet(reachable.peers(), now);
-                quarantineIfSeparated();
-                if (!before.containsAll(reachable.peers())) {
-                    exchange.askForStrays(now);
-                    if (!requests.pending().isEmpty()) {
-                        requests.retry(now, false);
-                    }
-                }
-            }
+            case PeersReachable reachable -> meet(reachable.peers(), now);
             case WeaveNetPeers weaveNetPeers -> peers.weaveNetPeers(weaveNetPeers.peers());
             case AllocatorEvent.NickNamesRestored restored ->
                 peers.restore(restored.nickNames(), ledger.ring().shares().keySet()::contains);
@@ -159,7 +128,22 @@ public final class Allocator implements AllocatorLogic {
             case AllocatorEvent.ReuseDelayed reuse -> ledger.recentReleases().setDelay(reuse.delay());
             case AllocatorEvent.ComparingRing comparing -> ledger.setComparing(comparing.inProgress());
             case CallerGone gone -> requests.cancel(gone.request());
-            default -> throw new IllegalArgumentException("unknown case: " + event);
+        }
+        if (ledger.takeSpaceChanged()) {
+            clashes.prune(now);
+            exchange.grantWanted(now);
+            requests.retry(now, false);
+            ledger.takeSpaceChanged();
+        }
+    }
+
+    private void meet(Set<PeerName> reachable, Instant now) {
+        Set<PeerName> before = peers.reachable();
+        takeover.meet(reachable, now);
+        quarantineIfSeparated();
+        if (!before.containsAll(reachable)) {
+            exchange.askForStrays(now);
+            requests.retry(now, false);
         }
     }
 

@@ -12,29 +12,13 @@ import java.util.Optional;
  * divides the allocation range among the configured seed peers, or, if there are none, starts with the range undivided.
  * An instance is used once.
  */
-final class AllocatorStartup {
-    private final AllocatorConfig config;
-    private final AddressLedger ledger;
-    private final AllocatorOutbox outbox;
-    private final ElectionDriver election;
-    private final RangeTakeover takeover;
-    private final SpaceExchange exchange;
-
-    AllocatorStartup(
-            AllocatorConfig config,
-            AddressLedger ledger,
-            AllocatorOutbox outbox,
-            ElectionDriver election,
-            RangeTakeover takeover,
-            SpaceExchange exchange) {
-        this.config = config;
-        this.ledger = ledger;
-        this.outbox = outbox;
-        this.election = election;
-        this.takeover = takeover;
-        this.exchange = exchange;
-    }
-
+record AllocatorStartup(
+        AllocatorConfig config,
+        AddressLedger ledger,
+        AllocatorOutbox outbox,
+        ElectionDriver election,
+        RangeTakeover takeover,
+        SpaceExchange exchange) {
     void start(Start event, Instant now) {
         Optional<AllocatorSnapshot> usable = event.saved().filter(this::isUsable);
         if (event.saved().isEmpty()) {

@@ -4,7 +4,6 @@ import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
-import io.fastdp.ipam.address.Spans;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.Inet4Address;
@@ -58,9 +57,7 @@ public record AllocatorStatus(
             return "the first division of the address range: " + summary;
         }
         List<String> unreachable = entries.stream()
-                .filter(entry -> !entry.known()
-                        && !Spans.intersect(List.of(entry.span()), List.of(Span.of(subnet)))
-                                .isEmpty())
+                .filter(entry -> !entry.known() && entry.span().overlaps(Span.of(subnet)))
                 .map(entry -> PeerId.displayName(entry.peer().toString(), entry.nickName()))
                 .distinct()
                 .toList();

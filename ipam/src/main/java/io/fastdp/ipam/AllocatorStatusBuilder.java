@@ -23,13 +23,11 @@ record AllocatorStatusBuilder(
         ElectionDriver election,
         PendingRequests pending) {
     AllocatorStatus status(Map<Long, PeerName> clashing, List<String> losing, RangeTakeover takeover) {
-        List<AddressConflict> strays = new ArrayList<>();
+        List<AddressConflict> strays = ledger.strays().stream()
+                .filter(address -> !clashing.containsKey(address))
+                .map(address -> clash(address, Optional.empty()))
+                .toList();
         List<AddressConflict> clashes = new ArrayList<>();
-        for (long address : ledger.strays()) {
-            if (!clashing.containsKey(address)) {
-                strays.add(clash(address, Optional.empty()));
-            }
-        }
         clashing.forEach((address, other) -> clashes.add(clash(address, Optional.of(other))));
         return new AllocatorStatus(
                 summary(),

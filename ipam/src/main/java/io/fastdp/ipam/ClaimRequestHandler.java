@@ -19,7 +19,14 @@ import java.util.function.Predicate;
  * Handles claim requests, which assign one specific address to an identifier such as a container id. If another peer
  * owns the address, it is requested from that peer.
  */
-final class ClaimRequestHandler {
+record ClaimRequestHandler(
+        AllocatorConfig config,
+        AddressLedger ledger,
+        PeerDirectory peers,
+        AllocatorOutbox outbox,
+        SpaceExchange exchange,
+        ElectionDriver election,
+        Predicate<String> dead) {
     /**
      * The identifier of a claim without a container. The address is then recorded with its own text as the identifier.
      */
@@ -27,38 +34,13 @@ final class ClaimRequestHandler {
     /** How many attempts to reach the owner may fail before the claim fails. */
     private static final int MAX_FAILED_SENDS = 5;
 
-    private final AllocatorConfig config;
-    private final AddressLedger ledger;
-    private final PeerDirectory peers;
-    private final AllocatorOutbox outbox;
-    private final SpaceExchange exchange;
-    private final ElectionDriver election;
-    private final Predicate<String> dead;
-
-    ClaimRequestHandler(
-            AllocatorConfig config,
-            AddressLedger ledger,
-            PeerDirectory peers,
-            AllocatorOutbox outbox,
-            SpaceExchange exchange,
-            ElectionDriver election,
-            Predicate<String> dead) {
-        this.config = config;
-        this.ledger = ledger;
-        this.peers = peers;
-        this.outbox = outbox;
-        this.exchange = exchange;
-        this.election = election;
-        this.dead = dead;
-    }
-
     /**
      * Makes one attempt and returns whether the claim is finished. If {@code counts} is true, an unreachable owner
      * counts as a failed attempt.
      */
     boolean attempt(WaitingClaim waiting, Instant now, boolean counts) {
         Claim claim = waiting.claim();
-        long number = Ipv4.toLong(claim.address().address());
+        long number = waiting.address();
         if (!ledger.universe().contains(number)) {
             return outside(waiting, number, now);
         }
@@ -119,7 +101,7 @@ final class ClaimRequestHandler {
     void denied(WaitingClaim waiting, PeerName owner) {
         fail(waiting, ownedBy(waiting.claim().address(), owner));
         if (!waiting.isAnswered()) {
-            exchange.withdraw(Ipv4.toLong(waiting.claim().address().address()));
+            exchange.withdraw(waiting.address());
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,7 +43,7 @@ final class DepartedPeers {
     private final Map<PeerName, DepartureNotice> reported = new TreeMap<>();
 
     /** The unreachable peers that others have declared gone, whether or not this peer has a part in the takeover. */
-    private final Set<PeerName> heardOf = new LinkedHashSet<>();
+    private final SequencedSet<PeerName> heardOf = new LinkedHashSet<>();
 
     /**
      * One declaration.
@@ -98,7 +99,7 @@ final class DepartedPeers {
 
     void hearOf(PeerName peer) {
         if (heardOf.add(peer) && heardOf.size() > ShortId.COUNT) {
-            heardOf.remove(heardOf.iterator().next());
+            heardOf.removeFirst();
         }
     }
 

@@ -186,11 +186,7 @@ final class ElectionDriver {
 
     /** Whether we accepted these seed peers in this election, so that our share of the ring has never been in use. */
     boolean accepted(List<PeerName> seedPeers) {
-        return ballot.map(vote -> vote.claims().acceptedValue().value().stream()
-                        .distinct()
-                        .sorted()
-                        .toList()
-                        .equals(seedPeers))
+        return ballot.map(vote -> vote.claims().acceptedValue().peers().equals(seedPeers))
                 .orElse(false);
     }
 }

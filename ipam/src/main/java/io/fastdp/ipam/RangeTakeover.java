@@ -199,7 +199,7 @@ final class RangeTakeover {
 
     /** Records that a peer has sent its ring directly, not through relays that could have changed it. */
     void heard(PeerName peer, Instant now) {
-        if (since.isPresent() && !now.isBefore(since.get().plus(GRACE))) {
+        if (hasRoundLasted(GRACE, now)) {
             heard.add(peer);
         }
     }
@@ -207,6 +207,10 @@ final class RangeTakeover {
     /** Whether a peer has sent its ring in the current query round. */
     boolean hasHeard(PeerName peer) {
         return heard.contains(peer);
+    }
+
+    private boolean hasRoundLasted(Duration time, Instant now) {
+        return since.isPresent() && !now.isBefore(since.get().plus(time));
     }
 
     private void restart(Instant now) {
@@ -241,11 +245,9 @@ final class RangeTakeover {
      * that also wants to take over space might not answer us while we want to.
      */
     private boolean wantsToTake() {
-        return isReclaiming() && !isUnconfirmed() && ledger.splitBrainPeers().isEmpty();
-    }
-
-    private boolean isUnconfirmed() {
-        return ledger.isOutdated() || !ledger.unconfirmedRanges().ranges().isEmpty();
+        return isReclaiming()
+                && !ledger.isUnconfirmed()
+                && ledger.splitBrainPeers().isEmpty();
     }
 
     private boolean mayTake(PeerName peer) {
@@ -261,7 +263,7 @@ final class RangeTakeover {
         dropDeclarations(now);
         evaluateReports(now);
         expireSplitBrainWait(now);
-        boolean needed = !ledger.ring().isEmpty() && (isReclaiming() || isUnconfirmed());
+        boolean needed = !ledger.ring().isEmpty() && (isReclaiming() || ledger.isUnconfirmed());
         if (!needed) {
             ask(ledger.splitBrainPeers().names(), clock);
             since = Optional.empty();
@@ -282,8 +284,7 @@ final class RangeTakeover {
     private void logSilentPeers(Instant now) {
         Set<PeerName> silent = required();
         silent.removeAll(heard);
-        boolean overdue =
-                since.isPresent() && !now.isBefore(since.get().plus(GRACE).plus(WARNING_DELAY));
+        boolean overdue = hasRoundLasted(GRACE.plus(WARNING_DELAY), now);
         if (overdue && !silent.isEmpty() && !silent.equals(logged)) {
             logged = silent;
             String what = isReclaiming() ? "IPs of peers that are gone are taken over" : "IPs held back are handed out";
@@ -344,7 +345,7 @@ final class RangeTakeover {
     }
 
     private void query(Instant now, long clock) {
-        boolean overdue = since.isPresent() && !now.isBefore(since.get().plus(GRACE));
+        boolean overdue = hasRoundLasted(GRACE, now);
         Set<PeerName> asked = overdue ? required() : new TreeSet<>();
         if (overdue && !now.isBefore(nextRequery)) {
             nextRequery = now.plus(REQUERY_INTERVAL);
@@ -373,21 +374,21 @@ final class RangeTakeover {
     /** Confirms our ranges and takes over space if all peers have answered. Returns whether the query round is over. */
     boolean conclude(Instant now) {
         Set<PeerName> required = required();
-        boolean early = since.isEmpty() || now.isBefore(since.get().plus(GRACE)) || (wantsToTake() && !taking);
+        boolean early = !hasRoundLasted(GRACE, now) || (wantsToTake() && !taking);
         if (early || !heard.containsAll(required)) {
             return false;
         }
         boolean alone =
                 required.isEmpty() && (expected > 1 || !peers.reachable().isEmpty());
-        Instant begun = since.get();
-        if (!alone && isUnconfirmed()) {
+        Instant begun = since.orElseThrow();
+        if (!alone && ledger.isUnconfirmed()) {
             ledger.markCurrent();
             ledger.unconfirmedRanges().settle(range -> !range.since().isAfter(begun));
             ledger.settle();
             outbox.info("the other owners have confirmed this peer's ranges");
         }
         for (PeerName peer : List.copyOf(departedPeers.gone())) {
-            if (taking && mayTake(peer) && !isUnconfirmed()) {
+            if (taking && mayTake(peer) && !ledger.isUnconfirmed()) {
                 long taken = takeOver(peer);
                 outbox.info(taken + " IPs taken over from " + peers.id(peer) + ", which was declared gone");
             }

@@ -9,8 +9,10 @@ import io.fastdp.ipam.AllocatorEvent.HandOver;
 import io.fastdp.ipam.AllocatorEvent.ListContainers;
 import io.fastdp.ipam.AllocatorEvent.ListPart;
 import io.fastdp.ipam.AllocatorEvent.Lookup;
+import io.fastdp.ipam.AllocatorEvent.PeerDeclaredGone;
 import io.fastdp.ipam.AllocatorEvent.Prime;
 import io.fastdp.ipam.AllocatorEvent.Request;
+import io.fastdp.ipam.AllocatorEvent.TakeOver;
 import io.fastdp.ipam.AllocatorReply.Addresses;
 import io.fastdp.ipam.AllocatorReply.Cancelled;
 import io.fastdp.ipam.AllocatorReply.Done;
@@ -27,11 +29,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Handles client requests to allocate, claim, release and list addresses. A request that cannot be answered at once is
- * queued and retried. Not thread-safe.
+ * Handles client requests to allocate, claim, release, list and take over addresses. A request that cannot be answered
+ * at once is queued and retried. Not thread-safe.
  */
 final class RequestHandler {
     /** The maximum number of identifiers in one page of a listing, so that a page takes at most a millisecond. */
@@ -42,6 +45,7 @@ final class RequestHandler {
     private final AllocatorOutbox outbox;
     private final SpaceExchange exchange;
     private final ElectionDriver election;
+    private final RangeTakeover takeover;
     private final DeadContainers containers;
     private final AllocationRequestHandler allocations;
     private final ClaimRequestHandler claims;
@@ -57,22 +61,22 @@ final class RequestHandler {
     }
 
     RequestHandler(
+            AllocatorConfig config,
             AddressLedger ledger,
             PeerDirectory peers,
             AllocatorOutbox outbox,
             SpaceExchange exchange,
             ElectionDriver election,
-            DeadContainers containers,
-            AllocationRequestHandler allocations,
-            ClaimRequestHandler claims) {
+            RangeTakeover takeover) {
         this.ledger = ledger;
         this.peers = peers;
         this.outbox = outbox;
         this.exchange = exchange;
         this.election = election;
-        this.containers = containers;
-        this.allocations = allocations;
-        this.claims = claims;
+        this.takeover = takeover;
+        this.containers = new DeadContainers(ledger, outbox);
+        this.allocations = new AllocationRequestHandler(config, ledger, outbox, exchange, election);
+        this.claims = new ClaimRequestHandler(config, ledger, peers, outbox, exchange, election, containers::isDead);
     }
 
     PendingRequests pending() {
@@ -83,63 +87,58 @@ final class RequestHandler {
         return shutDown;
     }
 
-    void unlessShutDown(Request request, Runnable action) {
-        if (shutDown) {
-            outbox.reply(request.request(), new Cancelled());
-        } else {
-            action.run();
-        }
-    }
-
     void handle(Request request, Instant now) {
         if (shutDown) {
             outbox.reply(request.request(), new Cancelled());
-        } else if (request instanceof Allocate allocate) {
-            containers.forget(allocate.identifier());
-            if (!allocations.attempt(allocate, now)) {
-                pending.add(allocate);
-            }
-        } else if (request instanceof Claim claim) {
-            containers.forget(claim.identifier());
-            claim(claim, now);
-        } else if (request instanceof Free free) {
-            free(free, now);
-        } else if (request instanceof Delete delete) {
-            delete(delete, now);
-        } else if (request instanceof Lookup lookup) {
-            lookup(lookup);
-        } else if (request instanceof ListPart list) {
-            outbox.reply(list.request(), listing(list.from()));
-        } else if (request instanceof ListContainers list) {
-            outbox.reply(list.request(), trackedContainers());
-        } else if (request instanceof ContainerObserved observed) {
-            observe(observed, now);
-        } else if (request instanceof Prime prime) {
-            if (!isPrimed(prime)) {
-                election.need();
-                if (!isPrimed(prime)) {
-                    pending.add(prime);
-                }
-            }
-        } else if (request instanceof HandOver handOver) {
-            handOver(handOver);
-        } else {
-            throw new IllegalArgumentException("unknown case: " + request);
+            return;
+        }
+        switch (request) {
+            case Allocate allocate -> allocate(allocate, now);
+            case Claim claim -> claim(claim, now);
+            case Free free -> free(free, now);
+            case Delete delete -> delete(delete, now);
+            case Lookup lookup -> lookup(lookup);
+            case ListPart list -> outbox.reply(list.request(), listing(list.from()));
+            case ListContainers list -> outbox.reply(list.request(), trackedContainers());
+            case ContainerObserved observed -> observe(observed, now);
+            case Prime prime -> prime(prime);
+            case HandOver handOver -> handOver(handOver);
+            case TakeOver takeOver -> takeover.takeOver(takeOver.request(), takeOver.peer());
+            case PeerDeclaredGone gone -> takeover.declareGone(gone.request(), gone.peer(), gone.remaining(), now);
         }
     }
 
-    /** Tries the waiting requests again; {@code counts} as in {@link ClaimRequestHandler#attempt}. */
+    /**
+     * Tries the waiting requests again, and keeps the unfinished ones. Claims go first, since their addresses may be in
+     * use already.
+     *
+     * @param counts as in {@link ClaimRequestHandler#attempt}
+     */
     void retry(Instant now, boolean counts) {
-        pending.retry(
-                claim -> claims.attempt(claim, now, counts),
-                allocate -> allocations.attempt(allocate, now),
-                this::isPrimed);
+        pending.claims().removeIf(claim -> claims.attempt(claim, now, counts));
+        pending.allocates().removeIf(allocate -> allocations.attempt(allocate, now));
+        pending.primes().removeIf(this::isPrimed);
+    }
+
+    private void allocate(Allocate allocate, Instant now) {
+        containers.forget(allocate.identifier());
+        if (!allocations.attempt(allocate, now)) {
+            pending.allocates().add(allocate);
+        }
     }
 
     private void claim(Claim claim, Instant now) {
+        containers.forget(claim.identifier());
         WaitingClaim waiting = new WaitingClaim(claim);
         if (!claims.refuseDuplicate(waiting, pending.claims()) && !claims.attempt(waiting, now, false)) {
-            pending.add(waiting);
+            pending.claims().add(waiting);
+        }
+    }
+
+    private void prime(Prime prime) {
+        election.need();
+        if (!isPrimed(prime)) {
+            pending.primes().add(prime);
         }
     }
 
@@ -170,12 +169,11 @@ final class RequestHandler {
     /** Removes the claims that were granted before there was a ring, and returns whether there were any. */
     private boolean withdrawClaims(String identifier, Span within) {
         return !pending.claims().isEmpty()
-                && !pending.takeClaims(waiting -> waiting.isAnswered()
+                && pending.claims()
+                        .removeIf(waiting -> waiting.isAnswered()
                                 && ClaimRequestHandler.identifierOf(waiting.claim())
                                         .equals(identifier)
-                                && within.contains(
-                                        Ipv4.toLong(waiting.claim().address().address())))
-                        .isEmpty();
+                                && within.contains(waiting.address()));
     }
 
     private void observe(ContainerObserved observed, Instant now) {
@@ -252,20 +250,20 @@ final class RequestHandler {
         if (request == Request.NO_REPLY) {
             return;
         }
-        pending.takeAllocates(waiting -> waiting.request() == request).forEach(this::cancelled);
-        pending.takeClaims(waiting -> waiting.claim().request() == request && !waiting.isAnswered())
+        take(pending.allocates(), waiting -> waiting.request() == request).forEach(this::cancelled);
+        take(pending.claims(), waiting -> waiting.claim().request() == request && !waiting.isAnswered())
                 .forEach(this::cancelled);
-        pending.takePrimes(waiting -> waiting.request() == request)
+        take(pending.primes(), waiting -> waiting.request() == request)
                 .forEach(waiting -> outbox.reply(waiting.request(), new Cancelled()));
     }
 
     /** Cancels the requests that depend on the lifecycle of a container that has died. */
     private void cancelTracked(String identifier) {
-        pending.takeAllocates(
-                        waiting -> waiting.container() && waiting.identifier().equals(identifier))
+        take(pending.allocates(), it -> it.container() && it.identifier().equals(identifier))
                 .forEach(this::cancelled);
-        pending.takeClaims(waiting -> waiting.claim().container()
-                        && waiting.claim().identifier().equals(identifier))
+        take(
+                        pending.claims(),
+                        it -> it.claim().container() && it.claim().identifier().equals(identifier))
                 .forEach(this::cancelled);
     }
 
@@ -283,20 +281,19 @@ final class RequestHandler {
 
     /** Fails the pending claims in a range that its owner reports as fully in use. */
     void denied(PeerName peer, Span range) {
-        pending.takeClaims(waiting -> {
-                    long number = Ipv4.toLong(waiting.claim().address().address());
-                    return range.contains(number) && ledger.ring().isOwner(peer, number);
-                })
+        take(
+                        pending.claims(),
+                        it -> range.contains(it.address()) && ledger.ring().isOwner(peer, it.address()))
                 .forEach(waiting -> claims.denied(waiting, peer));
     }
 
     private void handOver(HandOver handOver) {
         outbox.info("Shutdown");
-        pending.takeAllocates(waiting -> true).forEach(this::cancelled);
-        pending.takeClaims(waiting -> true).forEach(this::cancelled);
-        pending.takePrimes(waiting -> true).forEach(waiting -> outbox.reply(waiting.request(), new Cancelled()));
+        take(pending.allocates(), waiting -> true).forEach(this::cancelled);
+        take(pending.claims(), waiting -> true).forEach(this::cancelled);
+        take(pending.primes(), waiting -> true).forEach(waiting -> outbox.reply(waiting.request(), new Cancelled()));
         ledger.clearAssignments();
-        if (!ledger.isOutdated() && ledger.unconfirmedRanges().ranges().isEmpty()) {
+        if (!ledger.isUnconfirmed()) {
             Optional<PeerName> heir =
                     ledger.ring().heir(peers::isReachable, peers.nickNames().keySet());
             Ring left = ledger.ring().transfer(ledger.self(), heir.orElse(PeerName.UNKNOWN), Ring.TRANSFER_STEP);
@@ -311,5 +308,12 @@ final class RequestHandler {
         }
         shutDown = true;
         outbox.reply(handOver.request(), new Done());
+    }
+
+    /** Removes and returns the matching requests. */
+    private static <T> List<T> take(List<T> waiting, Predicate<T> which) {
+        List<T> taken = waiting.stream().filter(which).toList();
+        waiting.removeAll(taken);
+        return taken;
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -131,9 +132,8 @@ final class RequestedAddresses {
 
     /** Removes the latest request for this address, of which there must be one, and returns its peer. */
     PeerName takeLatest(long address) {
-        Map<PeerName, Request> requesters = wanted.getOrDefault(address, new LinkedHashMap<>());
-        PeerName last = List.copyOf(requesters.keySet()).get(requesters.size() - 1);
-        requesters.remove(last);
+        PeerName last =
+                Objects.requireNonNull(wanted.get(address)).sequencedKeySet().removeLast();
         wanted.values().removeIf(Map::isEmpty);
         changes++;
         return last;

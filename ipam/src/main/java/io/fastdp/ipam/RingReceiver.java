@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Handles a copy of the address ring (the map of which peer owns which IP range) received from another peer. It merges
@@ -222,7 +221,7 @@ final class RingReceiver {
                 .map(segment -> segment.span() + " of " + segment.entry().peer())
                 .toList();
         if (losing.addAll(lines)) {
-            outbox.warn("the ring " + lines.stream().collect(Collectors.joining(", ", "[", "]")) + " " + fate);
+            outbox.warn("the ring " + lines + " " + fate);
         }
     }
 }

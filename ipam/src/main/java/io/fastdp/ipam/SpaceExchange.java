@@ -230,7 +230,7 @@ final class SpaceExchange {
 
     void tick(Instant now) {
         unproductivePeers.values().removeIf(since -> !now.isBefore(since.plus(BACKOFF)));
-        for (Asked request : List.copyOf(asked.values())) {
+        for (Asked request : asked.values()) {
             if (!now.isBefore(request.when().plus(REPLY_TIMEOUT))) {
                 unproductivePeers.put(request.peer(), now);
             }

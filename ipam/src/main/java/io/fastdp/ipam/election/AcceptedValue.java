@@ -17,4 +17,9 @@ public record AcceptedValue(List<PeerName> value, ProposalId origin) {
     public AcceptedValue {
         value = List.copyOf(value);
     }
+
+    /** The chosen peers, each once, ascending. */
+    public List<PeerName> peers() {
+        return value.stream().distinct().sorted().toList();
+    }
 }

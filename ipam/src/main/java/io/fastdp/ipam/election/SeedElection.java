@@ -164,10 +164,7 @@ public final class SeedElection {
                 .filter(vote -> vote.getValue().size() >= quorum)
                 .map(Map.Entry::getKey)
                 .max((a, b) -> a.accepted().compareTo(b.accepted()))
-                .map(vote -> vote.acceptedValue().value().stream()
-                        .distinct()
-                        .sorted()
-                        .toList());
+                .map(vote -> vote.acceptedValue().peers());
     }
 
     private PaxosClaims own() {

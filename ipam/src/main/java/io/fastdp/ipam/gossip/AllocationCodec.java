@@ -59,13 +59,11 @@ public final class AllocationCodec {
     }
 
     static byte[] encodeMessage(GobWriter writer, AllocationMessage message) {
-        if (message instanceof RingUpdate update) {
-            return behind(RING_UPDATE, encodeState(writer, update.state()));
-        }
-        if (message instanceof SpaceRequest request) {
-            return behind(SPACE_REQUEST, encodeRange(writer, request.range()));
-        }
-        return behind(DENIED, encodeRange(writer, ((Denied) message).range()));
+        return switch (message) {
+            case RingUpdate update -> behind(RING_UPDATE, encodeState(writer, update.state()));
+            case SpaceRequest request -> behind(SPACE_REQUEST, encodeRange(writer, request.range()));
+            case Denied denied -> behind(DENIED, encodeRange(writer, denied.range()));
+        };
     }
 
     /** Reads a message that was sent to us alone. */

@@ -160,11 +160,10 @@ public final class AllocationStore implements AllocatorService.Store {
 
     /** Prefers the data of Weave Net if it was not read before: it ran before the first agent, or again since. */
     private Loaded withWeaveNetData(RecoveredState recovery) {
-        Loaded ours = Loaded.of(recovery);
-        Optional<SavedAllocations> theirs =
-                weaveNet.read().filter(content -> content.snapshot().isPresent());
+        Optional<SavedAllocations> theirs = WeaveNetDataLock.read(weaveNet.path())
+                .filter(content -> content.snapshot().isPresent());
         if (theirs.isEmpty() || !isNewer(theirs.get(), recovery.content())) {
-            return ours;
+            return new Loaded(recovery.content(), recovery.addressesMayLack(), recovery.ringMayBeStale());
         }
         boolean first = recovery.generation() == 0;
         LOG.info(
@@ -187,7 +186,7 @@ public final class AllocationStore implements AllocatorService.Store {
             } else if (followsWeaveNet && lock.isPresent()) {
                 rewrite(Predecessor.BEHIND, loaded.content());
             } else if (recovery.generation() > 0 && lock.isPresent()) {
-                resumeAppending(JournalWriter.Output.open(files.path()), recovery.snapshotEnd());
+                resumeAppending(new JournalWriter.Output(files.path()), recovery.snapshotEnd());
             }
         } catch (IOException e) {
             failed(e);
@@ -381,10 +380,8 @@ public final class AllocationStore implements AllocatorService.Store {
 
         boolean isNeededFor(List<SavedChange> changes) {
             return changes.stream()
-                    .anyMatch(change -> change instanceof Allocation allocation
-                            && (allocation.change() instanceof MetadataChanged
-                                    || (allocation.change() instanceof RingChanged changed
-                                            && movesSpace(changed.ring()))));
+                    .anyMatch(change -> change instanceof Allocation(MetadataChanged _)
+                            || (change instanceof Allocation(RingChanged changed) && movesSpace(changed.ring())));
         }
 
         private boolean movesSpace(Ring ring) {
@@ -397,7 +394,7 @@ public final class AllocationStore implements AllocatorService.Store {
 
         void saved(List<SavedChange> changes) {
             for (SavedChange change : changes) {
-                if (change instanceof Allocation allocation && allocation.change() instanceof RingChanged changed) {
+                if (change instanceof Allocation(RingChanged changed)) {
                     saved(changed.ring());
                 }
             }
@@ -417,12 +414,7 @@ public final class AllocationStore implements AllocatorService.Store {
      * @param ringMayBeStale whether ranges may have been given away after the ring was saved: the allocator must then
      *     be started as outdated
      */
-    public record Loaded(SavedAllocations content, boolean addressesMayLack, boolean ringMayBeStale) {
-
-        static Loaded of(RecoveredState recovery) {
-            return new Loaded(recovery.content(), recovery.addressesMayLack(), recovery.ringMayBeStale());
-        }
-    }
+    public record Loaded(SavedAllocations content, boolean addressesMayLack, boolean ringMayBeStale) {}
 
     /**
      * Thrown if another process has locked the file. Both would allocate the same addresses, so the caller retries

@@ -3,7 +3,6 @@ package io.fastdp.ipam.journal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.ipam.AddressAssignment;
-import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorChange.AssignmentChanged;
 import io.fastdp.ipam.AllocatorChange.AssignmentsCleared;
 import io.fastdp.ipam.AllocatorChange.MetadataChanged;
@@ -17,6 +16,7 @@ import io.fastdp.ipam.election.Ballot;
 import io.fastdp.ipam.election.NodeId;
 import io.fastdp.ipam.election.PaxosClaims;
 import io.fastdp.ipam.election.ProposalId;
+import io.fastdp.ipam.journal.JournalWriter.ChangeWriter;
 import io.fastdp.ipam.journal.SavedAllocations.MalformedSavedException;
 import io.fastdp.ipam.journal.SavedChange.Allocation;
 import io.fastdp.ipam.journal.SavedChange.TargetsChanged;
@@ -81,29 +81,17 @@ final class JournalEntryDecoder {
 
     private SavedChange change() throws MalformedSavedException {
         long kind = number();
-        if (kind == JournalWriter.ChangeWriter.TARGETS) {
-            return new TargetsChanged(list(this::text));
-        } else if (kind == JournalWriter.ChangeWriter.WEAVE_NET_IMPORT) {
-            return new WeaveNetDataImported(number());
-        }
-        return new Allocation(allocation(kind));
-    }
-
-    private AllocatorChange allocation(long kind) throws MalformedSavedException {
-        if (kind == JournalWriter.ChangeWriter.HOLDING) {
-            return new AssignmentChanged(text(), assignment());
-        } else if (kind == JournalWriter.ChangeWriter.FORGOTTEN) {
-            return new AssignmentsCleared();
-        } else if (kind == JournalWriter.ChangeWriter.RING) {
-            return new RingChanged(ring());
-        } else if (kind == JournalWriter.ChangeWriter.MEMORY) {
-            return new MetadataChanged(metadata(this::names, this::names));
-        } else if (kind == JournalWriter.ChangeWriter.OLD_MEMORY) {
-            return new MetadataChanged(metadata(this::names, Set::of));
-        } else if (kind == JournalWriter.ChangeWriter.OLDEST_MEMORY) {
-            return new MetadataChanged(metadata(Set::of, Set::of));
-        }
-        throw new MalformedSavedException("change of unknown kind " + kind);
+        return switch (Math.clamp(kind, 0, Integer.MAX_VALUE)) {
+            case ChangeWriter.TARGETS -> new TargetsChanged(list(this::text));
+            case ChangeWriter.WEAVE_NET_IMPORT -> new WeaveNetDataImported(number());
+            case ChangeWriter.HOLDING -> new Allocation(new AssignmentChanged(text(), assignment()));
+            case ChangeWriter.FORGOTTEN -> new Allocation(new AssignmentsCleared());
+            case ChangeWriter.RING -> new Allocation(new RingChanged(ring()));
+            case ChangeWriter.MEMORY -> new Allocation(new MetadataChanged(metadata(this::names, this::names)));
+            case ChangeWriter.OLD_MEMORY -> new Allocation(new MetadataChanged(metadata(this::names, Set::of)));
+            case ChangeWriter.OLDEST_MEMORY -> new Allocation(new MetadataChanged(metadata(Set::of, Set::of)));
+            default -> throw new MalformedSavedException("change of unknown kind " + kind);
+        };
     }
 
     private AddressAssignment assignment() throws MalformedSavedException {

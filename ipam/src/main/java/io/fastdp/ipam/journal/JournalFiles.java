@@ -21,22 +21,16 @@ import org.slf4j.LoggerFactory;
  * one has the suffix {@code .old}, and a corrupt one {@code .damaged}. Once the first generation exists, there is
  * always a file at the path. Stateless.
  */
-final class JournalFiles {
+record JournalFiles(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger(JournalFiles.class);
 
-    private final Path path;
-
-    JournalFiles(Path path) {
-        this.path = path.toAbsolutePath();
+    JournalFiles {
+        path = path.toAbsolutePath();
     }
 
     /** Returns the journal of the agent with this {@code --db-prefix}. */
     static JournalFiles ofJournal(String dbPrefix) {
         return new JournalFiles(AgentFile.IPAM_JOURNAL.path(dbPrefix));
-    }
-
-    Path path() {
-        return path;
     }
 
     Path lock() {
@@ -87,7 +81,7 @@ final class JournalFiles {
      */
     JournalWriter.Output replace(Predecessor present, Consumer<Consumer<ByteBuffer>> content) throws IOException {
         Files.deleteIfExists(fresh());
-        JournalWriter.Output out = JournalWriter.Output.create(fresh());
+        JournalWriter.Output out = new JournalWriter.Output(fresh());
         try {
             content.accept(out::appendUnchecked);
             place(out, present);

@@ -129,7 +129,7 @@ final class JournalReplay {
             if (snapshotEnded || !onlyChanges) {
                 state.apply(change);
             }
-            ringUncertain &= !(change instanceof Allocation allocation && allocation.change() instanceof RingChanged);
+            ringUncertain &= !(change instanceof Allocation(RingChanged _));
         }
     }
 

@@ -3,7 +3,6 @@ package io.fastdp.ipam.journal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.ipam.AddressAssignment;
-import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorChange.AssignmentChanged;
 import io.fastdp.ipam.AllocatorChange.AssignmentsCleared;
 import io.fastdp.ipam.AllocatorChange.MetadataChanged;
@@ -131,26 +130,15 @@ public final class JournalWriter {
         private ByteBuffer out = ByteBuffer.allocate(FIRST_ROOM);
 
         ChangeWriter change(SavedChange change) {
-            if (change instanceof Allocation allocation) {
-                allocation(allocation.change());
-            } else if (change instanceof TargetsChanged targets) {
-                number(TARGETS).list(targets.targets(), this::text);
-            } else if (change instanceof WeaveNetDataImported weaveNet) {
-                number(WEAVE_NET_IMPORT).number(weaveNet.transaction());
+            switch (change) {
+                case Allocation(AssignmentChanged changed) -> assignment(changed.identifier(), changed.assignment());
+                case Allocation(AssignmentsCleared _) -> number(FORGOTTEN);
+                case Allocation(RingChanged changed) -> number(RING).ring(changed.ring());
+                case Allocation(MetadataChanged changed) -> number(MEMORY).metadata(changed.metadata());
+                case TargetsChanged targets -> number(TARGETS).list(targets.targets(), this::text);
+                case WeaveNetDataImported weaveNet -> number(WEAVE_NET_IMPORT).number(weaveNet.transaction());
             }
             return this;
-        }
-
-        private void allocation(AllocatorChange change) {
-            if (change instanceof AssignmentChanged changed) {
-                assignment(changed.identifier(), changed.assignment());
-            } else if (change instanceof AssignmentsCleared) {
-                number(FORGOTTEN);
-            } else if (change instanceof RingChanged changed) {
-                number(RING).ring(changed.ring());
-            } else if (change instanceof MetadataChanged changed) {
-                number(MEMORY).metadata(changed.metadata());
-            }
         }
 
         /** Encodes the addresses of one identifier as a change. */
@@ -261,23 +249,11 @@ public final class JournalWriter {
         private final RandomAccessFile file;
         private long length;
 
-        private Output(RandomAccessFile file) throws IOException {
-            this.file = file;
+        /** Opens a file for appending, and creates it if it does not exist. */
+        Output(Path path) throws IOException {
+            this.file = new RandomAccessFile(path.toFile(), "rw");
             this.length = file.length();
             file.seek(length);
-        }
-
-        /** Creates a file. */
-        static Output create(Path path) throws IOException {
-            Output out = new Output(new RandomAccessFile(path.toFile(), "rw"));
-            out.file.setLength(0);
-            out.length = 0;
-            return out;
-        }
-
-        /** Opens an existing file for appending. */
-        static Output open(Path path) throws IOException {
-            return new Output(new RandomAccessFile(path.toFile(), "rw"));
         }
 
         long length() {

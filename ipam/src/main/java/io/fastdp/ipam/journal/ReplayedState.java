@@ -1,7 +1,6 @@
 package io.fastdp.ipam.journal;
 
 import io.fastdp.ipam.AddressAssignments;
-import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorChange.AssignmentChanged;
 import io.fastdp.ipam.AllocatorChange.AssignmentsCleared;
 import io.fastdp.ipam.AllocatorChange.MetadataChanged;
@@ -30,18 +29,12 @@ final class ReplayedState {
 
     void apply(SavedChange change) {
         switch (change) {
-            case Allocation allocation -> apply(allocation.change());
+            case Allocation(AssignmentChanged changed) -> assignments.put(changed.identifier(), changed.assignment());
+            case Allocation(AssignmentsCleared _) -> assignments.clear();
+            case Allocation(RingChanged changed) -> ring = Optional.of(changed.ring());
+            case Allocation(MetadataChanged changed) -> metadata = changed.metadata();
             case TargetsChanged changed -> targets = changed.targets();
             case WeaveNetDataImported read -> weaveNetTransaction = OptionalLong.of(read.transaction());
-        }
-    }
-
-    private void apply(AllocatorChange change) {
-        switch (change) {
-            case AssignmentChanged changed -> assignments.put(changed.identifier(), changed.assignment());
-            case AssignmentsCleared _ -> assignments.clear();
-            case RingChanged changed -> ring = Optional.of(changed.ring());
-            case MetadataChanged changed -> metadata = changed.metadata();
         }
     }
 

@@ -21,16 +21,8 @@ import org.slf4j.LoggerFactory;
  * lock on the file, so it cannot start while this lock is held. Otherwise both programs could allocate from this node's
  * IP ranges and hand out the same addresses.
  */
-final class WeaveNetDataLock implements Closeable {
+record WeaveNetDataLock(Path path, Optional<AdvisoryLock> lock) implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(WeaveNetDataLock.class);
-
-    private final Path path;
-    private final Optional<AdvisoryLock> lock;
-
-    private WeaveNetDataLock(Path path, Optional<AdvisoryLock> lock) {
-        this.path = path;
-        this.lock = lock;
-    }
 
     /**
      * Locks the file.
@@ -55,12 +47,7 @@ final class WeaveNetDataLock implements Closeable {
         }
     }
 
-    /** The file's content; empty if it does not exist or cannot be read. */
-    Optional<SavedAllocations> read() {
-        return read(path);
-    }
-
-    /** The same without the lock. */
+    /** The file's content; empty if it does not exist or cannot be read. It does not need the lock. */
     static Optional<SavedAllocations> read(Path path) {
         if (!Files.exists(path)) {
             return Optional.empty();
@@ -73,10 +60,6 @@ final class WeaveNetDataLock implements Closeable {
             LOG.warn("Cannot read {}: {}; starting without the addresses in it", path, e.toString());
             return Optional.empty();
         }
-    }
-
-    Path path() {
-        return path;
     }
 
     @Override

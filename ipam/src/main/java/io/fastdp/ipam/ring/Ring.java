@@ -106,7 +106,7 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
             return List.of();
         }
         List<Segment> segments = new ArrayList<>(entries.size() + 1);
-        RingEntry last = entries.get(entries.size() - 1);
+        RingEntry last = entries.getLast();
         if (entries.get(0).token() > universe.start()) {
             segments.add(new Segment(new Span(universe.start(), entries.get(0).token()), last));
         }

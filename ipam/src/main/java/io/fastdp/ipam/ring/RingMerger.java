@@ -73,7 +73,7 @@ record RingMerger(
     private MergeResult accept(Ring merged) {
         Optional<String> violation = merged.check();
         if (violation.isPresent()) {
-            return refuse(Cause.INVALID, "Merge of incoming data causes: " + violation.get());
+            return new Refused(Cause.INVALID, "Merge of incoming data causes: " + violation.get());
         }
         List<Span> before = ours.ownedSpans();
         List<Span> after = merged.ownedSpans();
@@ -81,7 +81,7 @@ record RingMerger(
         for (Ring.Segment segment : lost.isEmpty() ? List.<Ring.Segment>of() : merged.segments()) {
             for (Span span : Spans.intersect(lost, List.of(segment.span()))) {
                 if (allocatedHere.test(span)) {
-                    return refuse(Cause.IN_USE, takenFromUs(segment.entry()));
+                    return new Refused(Cause.IN_USE, takenFromUs(segment.entry()));
                 }
             }
         }
@@ -91,19 +91,19 @@ record RingMerger(
     private Optional<Refused> incompatible() {
         Optional<String> violation = received.check();
         if (violation.isPresent()) {
-            return Optional.of(refuse(Cause.INVALID, violation.get()));
+            return Optional.of(new Refused(Cause.INVALID, violation.get()));
         }
         if (!ours.seeds().isEmpty()
                 && !received.seeds().isEmpty()
                 && !ours.seeds().equals(received.seeds())) {
             String text = "IP allocation was seeded by different peers (received: " + names(received.seeds())
                     + ", ours: " + names(ours.seeds()) + ")";
-            return Optional.of(refuse(Cause.OTHER_SEEDS, text));
+            return Optional.of(new Refused(Cause.OTHER_SEEDS, text));
         }
         if (!ours.universe().equals(received.universe())) {
             String text = "Incompatible IP allocation ranges (received: " + range(received.universe()) + ", ours: "
                     + range(ours.universe()) + ")";
-            return Optional.of(refuse(Cause.OTHER_UNIVERSE, text));
+            return Optional.of(new Refused(Cause.OTHER_UNIVERSE, text));
         }
         return Optional.empty();
     }
@@ -116,7 +116,7 @@ record RingMerger(
                     && own.get().version() == theirs.version()
                     && !own.get().peer().equals(theirs.peer());
             if (contested && rangeOf(theirs.token()).stream().anyMatch(allocatedHere)) {
-                return Optional.of(refuse(Cause.IN_USE, inconsistent(theirs)));
+                return Optional.of(new Refused(Cause.IN_USE, inconsistent(theirs)));
             }
         }
         return Optional.empty();
@@ -227,9 +227,5 @@ record RingMerger(
 
     private static String range(Span universe) {
         return universe.asCidr().map(Object::toString).orElseGet(universe::toString);
-    }
-
-    private static Refused refuse(Cause cause, String text) {
-        return new Refused(cause, text);
     }
 }

@@ -213,12 +213,10 @@ final class AllocationGossip implements ComparedGossiper {
         }
 
         synchronized byte[] payload() {
-            byte[] known = payload;
-            if (known == null) {
-                known = AllocationCodec.encodeState(state);
-                payload = known;
+            if (payload == null) {
+                payload = AllocationCodec.encodeState(state);
             }
-            return known;
+            return payload;
         }
 
         synchronized Map<PeerName, Long> digests() {

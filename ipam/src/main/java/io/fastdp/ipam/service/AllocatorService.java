@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -152,8 +151,7 @@ public final class AllocatorService implements AddressControl, AutoCloseable {
         if (closed) {
             callers.answer(number, new AllocatorReply.Cancelled());
         }
-        CompletionStage<AllocatorReply> outcome = answer;
-        outcome.whenComplete((reply, failure) -> {
+        var _ = answer.whenComplete((reply, failure) -> {
             if (answer.isCancelled()) {
                 withdraw(number);
             }
