@@ -202,10 +202,10 @@ record AuthoritativeResolver(NameTable table, DnsOptions options, ContainerAddre
             return Optional.of(InetAddresses.forString(hex.replaceAll("(.{4})(?=.)", "$1:")));
         }
         Matcher octets = REVERSE.matcher(name);
-        return Optional.of(octets)
-                .filter(Matcher::matches)
-                .map(matched -> matched.replaceFirst("$4.$3.$2.$1"))
-                .filter(InetAddresses::isInetAddress)
-                .map(Cidr::parseAddress);
+        if (!octets.matches()) {
+            return Optional.empty();
+        }
+        String dotted = octets.replaceFirst("$4.$3.$2.$1");
+        return InetAddresses.isInetAddress(dotted) ? Optional.of(Cidr.parseAddress(dotted)) : Optional.empty();
     }
 }

@@ -57,7 +57,7 @@ record DnsQuery(int header, Optional<DnsQuestion> question, Octets section, int 
         }
         int header = in.readInt();
         DnsQuery unparsed =
-                new DnsQuery(header, Optional.empty(), Octets.of(new byte[0]), MAX_PLAIN_UDP_SIZE, OptionalInt.empty());
+                new DnsQuery(header, Optional.empty(), Octets.EMPTY, MAX_PLAIN_UDP_SIZE, OptionalInt.empty());
         if ((header & OPCODE) != 0 || in.readUnsignedShort() != 1) {
             return Optional.of(unparsed);
         }
@@ -76,7 +76,7 @@ record DnsQuery(int header, Optional<DnsQuestion> question, Octets section, int 
                             header,
                             asked,
                             section,
-                            Math.max(MAX_PLAIN_UDP_SIZE, Math.min(MAX_EDNS_SIZE, record.dnsClass())),
+                            Math.clamp(record.dnsClass(), MAX_PLAIN_UDP_SIZE, MAX_EDNS_SIZE),
                             OptionalInt.of((int) (record.timeToLive() >>> 16) & 0xff)));
                 }
             }

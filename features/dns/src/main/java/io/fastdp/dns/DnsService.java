@@ -155,9 +155,8 @@ public final class DnsService implements AutoCloseable {
         DnsService service =
                 new DnsService(options, self, mesh, dbPrefix, new ContainerAddressIndex(endpoints, isolation), shares);
         service.reconcile();
-        var unusedReconciliation = service.thread.scheduleWithFixedDelay(service::reconcile, 1, 1, TimeUnit.SECONDS);
-        var unusedPurges =
-                service.thread.scheduleWithFixedDelay(service.table::expireTombstones, 1, 1, TimeUnit.MINUTES);
+        var _ = service.thread.scheduleWithFixedDelay(service::reconcile, 1, 1, TimeUnit.SECONDS);
+        var _ = service.thread.scheduleWithFixedDelay(service.table::expireTombstones, 1, 1, TimeUnit.MINUTES);
         return service;
     }
 
@@ -184,9 +183,8 @@ public final class DnsService implements AutoCloseable {
             save();
             updateKnownNames();
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Periodic DNS maintenance failed and will be retried",
-                    e); // an escaping exception would cancel the task
+            // An escaping exception would cancel the task.
+            LOG.error("Periodic DNS maintenance failed and will be retried", e);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.fastdp.dns;
 
 import com.google.common.collect.Lists;
-import com.google.common.net.InetAddresses;
 import io.fastdp.base.text.DomainNames;
+import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.GobReader;
 import io.fastdp.mesh.wire.GobSlot;
@@ -63,7 +63,7 @@ final class NameGossipCodec {
         slot.struct(fields -> {
             fields.field("ContainerID").text(entry.container());
             fields.field("Origin").unsigned(entry.origin().value());
-            fields.field("Addr").unsigned(Integer.toUnsignedLong(InetAddresses.coerceToInteger(entry.address())));
+            fields.field("Addr").unsigned(Ipv4.toLong(entry.address()));
             fields.field("Hostname").text(entry.hostname());
             fields.field("Version").integer(entry.version());
             fields.field("Tombstone").integer(entry.tombstone());
@@ -112,12 +112,7 @@ final class NameGossipCodec {
                     && container.length() <= MAX_STRING_LENGTH;
             return fits && DomainNames.isValid(hostname)
                     ? Optional.of(new NameEntry(
-                            hostname,
-                            PeerName.of(origin),
-                            container,
-                            InetAddresses.fromInteger((int) address),
-                            version,
-                            tombstone))
+                            hostname, PeerName.of(origin), container, Ipv4.ofLong(address), version, tombstone))
                     : Optional.empty();
         }
     }

@@ -90,7 +90,7 @@ final class UpstreamForwarder {
             probeDue = clock.get().plus(PROBE_INTERVAL);
             order.subList(0, first).forEach(server -> probe(server, query, overTcp));
         }
-        order.add(0, order.remove(first));
+        order.addFirst(order.remove(first));
         Exchange exchange = new Exchange(order, query, overTcp);
         exchange.askNext();
         return exchange.result;

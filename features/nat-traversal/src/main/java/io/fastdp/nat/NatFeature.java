@@ -21,6 +21,7 @@ import io.fastdp.feature.flag.FlagException;
 import io.fastdp.feature.flag.FlagReader;
 import io.fastdp.feature.flag.LaunchFlag;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.nat.kernel.TunnelLink;
 import io.fastdp.nat.tunnel.Obstacle;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -156,7 +157,7 @@ public final class NatFeature implements Feature<TunnelRange, NatStatus> {
 
     @Override
     public List<String> remove(NetlinkKernel kernel) throws IOException {
-        return NatTraversal.remove(kernel);
+        return TunnelLink.remove(kernel);
     }
 
     private static Optional<Instance<NatStatus>> start(TunnelRange settings, FeatureContext context, Node node)
@@ -168,7 +169,7 @@ public final class NatFeature implements Feature<TunnelRange, NatStatus> {
             return Optional.of(new Running(context.parts().add(traversal), network));
         }
         if (node.host().route().links().get(DeviceNames.WIREGUARD).isPresent()) {
-            LOG.info("NAT traversal is off; removed {}", String.join(", ", NatTraversal.remove(context.kernel())));
+            LOG.info("NAT traversal is off; removed {}", String.join(", ", TunnelLink.remove(context.kernel())));
         }
         return Optional.empty();
     }

@@ -16,7 +16,6 @@ import io.fastdp.nat.tunnel.Actions;
 import io.fastdp.nat.tunnel.Negotiator;
 import io.fastdp.nat.tunnel.Obstacle;
 import io.fastdp.nat.tunnel.OfferMessage;
-import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.HolePunch;
 import io.fastdp.netlink.route.IpPrefix;
@@ -25,7 +24,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -87,11 +85,6 @@ public final class NatTraversal implements Closeable {
     public void start(Optional<String> lacking) {
         lacking.ifPresent(reason -> LOG.warn("NAT traversal is off: {}", reason));
         lacking.ifPresentOrElse(this::fail, () -> loop.start(this::run, this::fail));
-    }
-
-    /** Removes all kernel state of NAT traversal; returns what was removed, for the operator. No agent may use it. */
-    public static List<String> remove(NetlinkKernel kernel) throws NetlinkException {
-        return TunnelLink.remove(kernel);
     }
 
     /** Returns the latest snapshot, without blocking. */

@@ -72,21 +72,20 @@ record NetworkSnapshotReader(MeshOptions options, Mesh mesh, Supplier<Forwarding
         Map<PeerName, Member> members = new HashMap<>();
         for (PeerDescription description : view.topology().peers()) {
             PeerSummary peer = description.summary();
-            Optional<NeighbourConnection> neighbour = links.first(peer.name(), NeighbourConnection::confirmed);
-            peer.shortId()
-                    .filter(id -> view.shortIds().owner(id).equals(Optional.of(peer.name())))
-                    .filter(id -> view.routes().unicastAll(peer.name()).isPresent())
-                    .ifPresent(id -> members.put(
-                            peer.name(),
-                            new Member(
-                                    peer.uid().value(),
-                                    address(id),
-                                    neighbour.map(NetworkSnapshotReader::reach).orElse(Reach.RELAYED),
-                                    neighbour.filter(it -> !it.isInWireGuard()).map(it -> connection(it, dialled)),
-                                    nat.lanAddress()
-                                            .filter(any ->
-                                                    nat.behindSameRouter().contains(peer.name()))
-                                            .map(it -> new InetSocketAddress(it, options.wireGuardPort())))));
+            Optional<ShortId> id = peer.shortId();
+            if (id.flatMap(view.shortIds()::owner).equals(Optional.of(peer.name()))
+                    && view.routes().unicastAll(peer.name()).isPresent()) {
+                Optional<NeighbourConnection> neighbour = links.first(peer.name(), NeighbourConnection::confirmed);
+                Optional<InetAddress> lanAddress =
+                        nat.behindSameRouter().contains(peer.name()) ? nat.lanAddress() : Optional.empty();
+                Member member = new Member(
+                        peer.uid().value(),
+                        address(id.orElseThrow()),
+                        neighbour.map(NetworkSnapshotReader::reach).orElse(Reach.RELAYED),
+                        neighbour.filter(it -> !it.isInWireGuard()).map(it -> connection(it, dialled)),
+                        lanAddress.map(it -> new InetSocketAddress(it, options.wireGuardPort())));
+                members.put(peer.name(), member);
+            }
         }
         return members;
     }

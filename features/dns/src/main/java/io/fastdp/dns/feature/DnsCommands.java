@@ -130,7 +130,7 @@ final class DnsCommands implements FeatureCommands {
     private static void change(Context context, String method, List<String> words, Optional<String> name)
             throws IOException {
         AgentClient agent = context.agent();
-        String last = words.get(words.size() - 1);
+        String last = words.getLast();
         boolean ofContainer = !last.matches("[0-9.]+\\.\\d+(/\\d+)?");
         String container = ofContainer ? id(context, last) : EXTERN;
         List<String> addresses = words.subList(0, words.size() - (ofContainer ? 1 : 0));

@@ -2,7 +2,6 @@ package io.fastdp.dns.feature;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
-import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonWriter;
@@ -17,6 +16,7 @@ import io.fastdp.feature.http.ApiRequest;
 import io.fastdp.feature.http.ApiResponse;
 import io.fastdp.feature.http.HttpPath;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Ipv4;
 import java.net.Inet4Address;
 import java.util.List;
 import java.util.Locale;
@@ -84,7 +84,7 @@ final class DnsHandler {
                     each -> Json.object()
                             .put("ContainerID", each.container())
                             .put("Origin", each.origin().value())
-                            .put("Addr", Integer.toUnsignedLong(InetAddresses.coerceToInteger(each.address())))
+                            .put("Addr", Ipv4.toLong(each.address()))
                             .put("Hostname", each.hostname())
                             .put("Version", each.version())
                             .put("Tombstone", each.tombstone()));

@@ -183,7 +183,7 @@ public final class TunnelLink {
         }
     }
 
-    /** Removes the device, and then what confines it. Returns what was removed, for the operator. */
+    /** Removes the device, and then what confines it. Returns what was removed, for the operator. No agent may use it. */
     public static List<String> remove(NetlinkKernel kernel) throws NetlinkException {
         List<String> removed = new ArrayList<>();
         try (RouteNetlink route = RouteNetlink.open(kernel)) {

@@ -41,7 +41,7 @@ final class TunnelRouting {
                 .mapToInt(RoutingRule::priority)
                 .min()
                 .orElse(Integer.MAX_VALUE);
-        DestinationRule wanted = new DestinationRule(Math.max(1, Math.min(USUAL_PRIORITY, first - 1)), range, TABLE);
+        DestinationRule wanted = new DestinationRule(Math.clamp(first - 1, 1, USUAL_PRIORITY), range, TABLE);
         List<DestinationRule> found = own(rules);
         routes.add(wanted, Route.KERNEL);
         for (DestinationRule old : found) {

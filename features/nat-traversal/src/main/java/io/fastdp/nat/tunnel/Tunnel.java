@@ -44,9 +44,7 @@ final class Tunnel {
 
     /** Where the peer's packets come from, while the tunnel is up. */
     Optional<InetSocketAddress> endpoint() {
-        return Optional.ofNullable(state)
-                .filter(any -> isUp())
-                .flatMap(it -> it.settings().endpoint());
+        return state != null && state.hasHandshake() ? state.settings().endpoint() : Optional.empty();
     }
 
     /** Restarts the time of silence, because nothing can be expected to arrive now. */
