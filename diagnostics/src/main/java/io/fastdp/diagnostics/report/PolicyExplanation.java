@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.report;
 
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;

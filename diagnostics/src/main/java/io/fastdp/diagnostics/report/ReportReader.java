@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.report;
 
-
 import com.google.common.primitives.Doubles;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;

@@ -1,6 +1,5 @@
 package io.fastdp.feature.client;
 
-
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;

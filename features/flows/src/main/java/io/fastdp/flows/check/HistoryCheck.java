@@ -1,6 +1,5 @@
 package io.fastdp.flows.check;
 
-
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;

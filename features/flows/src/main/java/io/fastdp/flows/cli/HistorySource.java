@@ -1,6 +1,5 @@
 package io.fastdp.flows.cli;
 
-
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;

@@ -1,6 +1,5 @@
 package io.fastdp.multicast.status;
 
-
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;

@@ -1,6 +1,5 @@
 package io.fastdp.policy.enforcement;
 
-
 import io.fastdp.base.json.JsonField;
 import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.kubernetes.watch.ObjectName;

@@ -1,6 +1,5 @@
 package io.fastdp.tests.lab.policy;
 
-
 import com.google.common.collect.ObjectArrays;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.tests.lab.Await;

@@ -1,6 +1,5 @@
 package io.fastdp.tests.lab.faultplan.invariants;
 
-
 import io.fastdp.agent.nodes.NodeTable;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.tests.lab.faultplan.cluster.Host;
