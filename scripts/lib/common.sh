@@ -119,7 +119,8 @@ maven() {
     [ -d "$HOME/.m2/repository" ] || echo "downloading Maven's plugins and dependencies" >&2
     mkdir -p "$root/target"
     remove_jars_of_other_versions
-    mvn -q -B -ntp -nsu "$@" >"$root/target/${maven_log:-maven.log}" 2>&1 </dev/null || {
+    # Unlike -q, this level keeps the warnings, which say why the compiler failed.
+    mvn -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -B -ntp -nsu "$@" >"$root/target/${maven_log:-maven.log}" 2>&1 </dev/null || {
         cat "$root/target/${maven_log:-maven.log}" >&2
         return 1
     }
