@@ -170,7 +170,7 @@ public final class ContainerDirectory {
                 new ArrayList<>(ofDocker(all, each -> each.id().startsWith(text)));
         found.addAll(
                 owners(all, each -> each.hasIdPrefix(text) && docker.of(each).isEmpty()));
-        return found;
+        return List.copyOf(found);
     }
 
     private static boolean isIdPrefix(String text) {

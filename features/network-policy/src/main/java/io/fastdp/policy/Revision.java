@@ -1,8 +1,10 @@
 package io.fastdp.policy;
 
-import com.google.common.collect.ForwardingMap;
+import java.util.AbstractMap;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the changes of some maps. They cannot be changed in a way that is not counted. Confined to one thread. */
@@ -15,11 +17,35 @@ final class Revision {
 
     /** Returns a map that supports {@code put} and {@code remove}. The caller must not keep {@code storage}. */
     <K, V> Map<K, V> track(Map<K, V> storage) {
-        Map<K, V> readOnly = Collections.unmodifiableMap(storage);
-        return new ForwardingMap<>() {
+        return new AbstractMap<>() {
             @Override
-            protected Map<K, V> delegate() {
-                return readOnly;
+            public Set<Entry<K, V>> entrySet() {
+                return Collections.unmodifiableMap(storage).entrySet();
+            }
+
+            @Override
+            public Set<K> keySet() {
+                return Collections.unmodifiableSet(storage.keySet());
+            }
+
+            @Override
+            public Collection<V> values() {
+                return Collections.unmodifiableCollection(storage.values());
+            }
+
+            @Override
+            public int size() {
+                return storage.size();
+            }
+
+            @Override
+            public boolean containsKey(Object key) {
+                return storage.containsKey(key);
+            }
+
+            @Override
+            public @Nullable V get(Object key) {
+                return storage.get(key);
             }
 
             @Override

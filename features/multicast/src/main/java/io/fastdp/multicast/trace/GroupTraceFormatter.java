@@ -266,7 +266,7 @@ public final class GroupTraceFormatter {
             }
         }
         addRest(rows, others, "neighbour");
-        return rows;
+        return List.copyOf(rows);
     }
 
     private static Row merged(List<Node> nodes, String verdict, String what) {
