@@ -95,11 +95,13 @@ public final class Node {
     /**
      * Runs a client command in this JVM, which saves the seconds that a new process takes in user-mode Linux. The
      * program's own time limits do not grow on the slow processor of a guest, where a first use can exceed them. There, and only
-     * there, a command that reports such a timeout is repeated up to twice.
+     * there, a command that reports such a timeout is repeated up to twice. The doctor is repeated on any machine, because
+     * it leaves out the checks that a busy one delays by three seconds.
      */
     public CommandResult fastdp(String... arguments) {
         CommandResult result = runInThisJvm(arguments);
-        for (int retry = 0; retry < 2 && Environment.isGuest() && result.ranOutOfTime(); retry++) {
+        boolean mayRepeat = Environment.isGuest() || Arrays.asList(arguments).indexOf("doctor") == 0;
+        for (int retry = 0; retry < 2 && mayRepeat && result.ranOutOfTime(); retry++) {
             System.out.println("repeating " + result);
             result = runInThisJvm(arguments);
         }

@@ -89,16 +89,11 @@ class DockerIncidentsIT {
     void reloadOfNftablesTakesDockersRules() {
         String outside = "worker " + lab.node(3).address();
         assertFirstLine(trace(outside), 0, "is answered");
-        assertThat(doctor()).doesNotContain("Docker's firewall");
+        assertThat(one.doctor()).doesNotContain("Docker's firewall");
 
         one.shell("nft flush ruleset").orFail();
 
         assertFirstLine(trace(outside), 1, "no rule masquerades it");
-        assertThat(doctor()).contains("error: Docker's firewall rules are gone");
-    }
-
-    /** On a busy machine, the check of Docker does not end within the default timeout. */
-    private String doctor() {
-        return one.shell("fastdp doctor --local --timeout 2m").output();
+        assertThat(one.doctor()).contains("error: Docker's firewall rules are gone");
     }
 }

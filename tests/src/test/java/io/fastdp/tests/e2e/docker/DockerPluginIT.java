@@ -213,8 +213,7 @@ class DockerPluginIT {
         try {
             one.await(query, one.address("client"));
             one.shell("iptables -I INPUT -i docker_gwbridge -j DROP").orFail();
-            // The doctor reports Docker as not seen if that takes more than two seconds to answer.
-            one.await("fastdp doctor | grep firewall", "docker_gwbridge");
+            assertThat(one.doctor().replaceAll("\\s+", " ")).containsPattern("firewall blocks.*docker_gwbridge");
         } finally {
             one.shell("iptables -P INPUT ACCEPT; iptables -D INPUT -i docker_gwbridge -j DROP");
         }
@@ -354,7 +353,7 @@ class DockerPluginIT {
     @Test
     void doctorNamesTheUsualFaults() {
         // Another test leaves a second network with the same subnet, which the doctor rightly notes.
-        assertThat(two.shell("fastdp doctor").output().lines())
+        assertThat(two.doctor().lines())
                 .filteredOn(line -> !line.contains("networks lab and weave are one network"))
                 .noneMatch(line -> line.contains("Docker"));
         two.docker("network create --subnet 10.46.0.0/24 clash");
@@ -362,7 +361,7 @@ class DockerPluginIT {
                         "cp /etc/docker/daemon.json /run/kept; echo {} >/etc/docker/daemon.json; pkill -KILL -x fastdp-docker")
                 .orFail();
 
-        String findings = two.shell("fastdp doctor").output().replaceAll("\\s+", " ");
+        String findings = two.doctor().replaceAll("\\s+", " ");
 
         two.shell("fastdp-docker; cp /run/kept /etc/docker/daemon.json; docker network rm clash")
                 .orFail();

@@ -50,12 +50,12 @@ class PackageUpgradeIT {
         String version = Releases.trialVersion();
 
         upgrade(host1);
-        assertThat(host1.attempt("fastdp doctor").output())
+        assertThat(host1.attempt("fastdp doctor --timeout=2m").output())
                 .contains("note: the nodes run different versions", version + ": this node")
                 .contains(Releases.latestVersion() + ": host2");
         upgrade(host2);
 
-        CommandResult doctor = host1.attempt("fastdp doctor");
+        CommandResult doctor = host1.attempt("fastdp doctor --timeout=2m");
         assertThat(doctor.errors()).doesNotContain("host2");
         assertThat(doctor.output()).doesNotContain("versions");
         container(host2, "new").awaitPing(left, this::logs);

@@ -143,7 +143,7 @@ class Ipv6UnderlayIT {
             String rule = "-A INPUT -p udp -m udp --dport 6784 -j DROP";
             cluster.node(1).run(("ip6tables-legacy " + rule).split(" ")).orFail();
 
-            assertThat(cluster.node(1).program("doctor").output())
+            assertThat(cluster.node(1).program("doctor", "--timeout=2m").output())
                     .contains("this host's firewall drops incoming UDP 6784", "    " + rule)
                     .doesNotContain("not seen: tunnel packets");
         }

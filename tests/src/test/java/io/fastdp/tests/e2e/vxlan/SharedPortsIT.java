@@ -41,7 +41,7 @@ class SharedPortsIT {
                         .orFail()
                         .output())
                 .containsPattern(CrowdedBridge.SHARED_PORT);
-        assertThat(crowded.program("doctor").output()).doesNotContain("vethwe", "ENETDOWN");
+        assertThat(crowded.program("doctor", "--timeout=2m").output()).doesNotContain("vethwe", "ENETDOWN");
         crowded.awaitSaved(lab.node(2), pod(2));
         crowded.awaitSaved(lab.node(3), pod(3));
 

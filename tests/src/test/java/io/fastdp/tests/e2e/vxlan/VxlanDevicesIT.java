@@ -70,7 +70,7 @@ class VxlanDevicesIT {
         awaitEstablished(2, "fastdp", 2);
         awaitTraffic(1, 3);
         MulticastTraffic.assertEachOnce(pods);
-        assertThat(lab.node(2).program("doctor").output()).doesNotContain("vethwe");
+        assertThat(lab.node(2).program("doctor", "--timeout=2m").output()).doesNotContain("vethwe");
         assertThat(lab.node(1)
                         .program("trace", pod(1).address(), pod(3).address())
                         .orFail()

@@ -229,6 +229,11 @@ public final class DockerNode {
         return RunningCommand.run(Lab.COMMAND_LIMIT, inside("sh", "-ec", line));
     }
 
+    /** Returns the doctor's findings. On a busy machine, it would leave Docker unchecked within its default timeout. */
+    public String doctor() {
+        return shell("fastdp doctor --local --timeout=2m").output();
+    }
+
     /** What a command of Docker prints, which must succeed. */
     public String docker(String arguments) {
         CommandResult outcome = shell("docker " + arguments);
