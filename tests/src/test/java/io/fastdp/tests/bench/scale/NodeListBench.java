@@ -66,6 +66,7 @@ class NodeListBench {
                             .toList()
                             .get(RUNS / 2)
                             .record(Subject.CLUSTER, "fastdp " + command + " among " + among, Goal.atMost(3.2));
+                    assertThat(result.output()).as(result.errors()).isNotEmpty();
                     assertThat(result.errors()).doesNotContain("not seen: node-", "not seen: other nodes");
                 }
             }
