@@ -1,8 +1,11 @@
 package io.fastdp.base.concurrent;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -25,6 +28,13 @@ public final class Threads {
         Thread thread = of(name, task);
         thread.start();
         return thread;
+    }
+
+    /** Computes a result on a new thread. */
+    public static <T> Future<T> submit(String name, Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
+        start(name, task);
+        return task;
     }
 
     /** Lets an executor run its remaining tasks, and interrupts it after the timeout. */

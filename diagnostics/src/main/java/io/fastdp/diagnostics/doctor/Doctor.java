@@ -51,7 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -109,7 +109,7 @@ public record Doctor(NetlinkKernel kernel, StatusSource agent, Environment envir
         HostResourceNames parts = agentReader.parts().orElse(environment.usual());
         CounterReader counters = new CounterReader();
         Map<String, Long> before = scan.read("counters", Map.of(), counters::first);
-        FutureTask<Map<String, Long>> arrivals = arrivals(agentReader);
+        Future<Map<String, Long>> arrivals = arrivals(agentReader);
         Optional<CounterWatch> drops = watchDrops(scan, parts.bridge());
         Duration countingSince = scan.elapsed();
         DoctorFileReader files = new DoctorFileReader(environment.root(), environment.cni());
@@ -200,14 +200,14 @@ public record Doctor(NetlinkKernel kernel, StatusSource agent, Environment envir
     }
 
     /** Starts to capture tunnel packets from other nodes in the background. */
-    private FutureTask<Map<String, Long>> arrivals(AgentReader agentReader) {
+    private Future<Map<String, Long>> arrivals(AgentReader agentReader) {
         boolean able = mayCapture && agentReader.responds() && NetAdminCapability.isGiven();
-        FutureTask<Map<String, Long>> arrivals = new FutureTask<>(new TunnelPacketReader(
-                able ? agentReader.connections() : List.of(),
-                agentReader.port(Optional.empty()) + 1,
-                MIN_SCAN.toNanos()));
-        Threads.start("fastdp-doctor", arrivals);
-        return arrivals;
+        return Threads.submit(
+                "fastdp-doctor",
+                new TunnelPacketReader(
+                        able ? agentReader.connections() : List.of(),
+                        agentReader.port(Optional.empty()) + 1,
+                        MIN_SCAN.toNanos()));
     }
 
     private List<PodInterfaceSnapshot> pods(DoctorScan scan, String bridge) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.cli.install.InstalledSettings;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
@@ -62,11 +63,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
 /** {@code fastdp doctor}: diagnoses this node and the other nodes, and prints each fault with its fix. Stateless. */
@@ -136,10 +136,15 @@ public record DoctorCommand(Map<String, String> environment, ListenAddress addre
         Future<List<RpcReply<Response>>> replies = isLocal
                 ? CompletableFuture.completedFuture(List.of())
                 : queryOtherNodes(new PeerRpcClient(client), node, timeout);
-        // This asks all nodes too, so a silent node would otherwise be waited for twice.
+        // This asks all nodes too, so a silent node would otherwise be waited for twice. It lets the agent's report go
+        // first, because the readings cannot begin without that.
+        CountDownLatch reported = new CountDownLatch(1);
         Future<NodeTable> members = isLocal || node.isPresent()
                 ? CompletableFuture.completedFuture(NodeTable.EMPTY)
-                : inBackground(() -> NodesCommand.fetch(client));
+                : Threads.submit("fastdp-doctor-members", () -> {
+                    Uninterruptibles.awaitUninterruptibly(reported, timeout.part());
+                    return NodesCommand.fetch(client);
+                });
         ClusterFindings findings = new ClusterFindings();
         DoctorCoverage coverage = new DoctorCoverage();
         NodeVersions versions = new NodeVersions();
@@ -150,8 +155,11 @@ public record DoctorCommand(Map<String, String> environment, ListenAddress addre
         if (node.isEmpty()) {
             NodeReadings result = new Doctor(
                             NetlinkKernel.host(),
-                            new ReportReader(
-                                    address.toString(), page -> client.get(page).body()),
+                            new ReportReader(address.toString(), page -> {
+                                String body = client.get(page).body();
+                                reported.countDown();
+                                return body;
+                            }),
                             hostEnvironment(options, timeout),
                             true)
                     .read(timeout, progress(options));
@@ -198,17 +206,13 @@ public record DoctorCommand(Map<String, String> environment, ListenAddress addre
 
     private static Future<List<RpcReply<Response>>> queryOtherNodes(
             PeerRpcClient others, Optional<String> node, DoctorTimeout timeout) {
-        return inBackground(() -> others.request(
-                DoctorRpcHandler.KIND,
-                DoctorRpcHandler.Request.of(timeout),
-                node.stream().toList(),
-                timeout.otherNodes()));
-    }
-
-    private static <T> Future<T> inBackground(Callable<T> request) {
-        FutureTask<T> task = new FutureTask<>(request);
-        Threads.start("fastdp-doctor-others", task);
-        return task;
+        return Threads.submit(
+                "fastdp-doctor-others",
+                () -> others.request(
+                        DoctorRpcHandler.KIND,
+                        DoctorRpcHandler.Request.of(timeout),
+                        node.stream().toList(),
+                        timeout.otherNodes()));
     }
 
     private static void addRemoteFindings(

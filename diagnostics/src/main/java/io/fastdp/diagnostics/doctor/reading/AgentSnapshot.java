@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.doctor.reading;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
@@ -68,11 +70,11 @@ public record AgentSnapshot(
 
     /** The connections that were in the same state at the start of the scan; a transient state is not a fault. */
     public List<ConnectionReport> stableConnections() {
-        List<ConnectionReport> before = connections(earlier);
+        ListMultimap<String, ConnectionReport> before =
+                Multimaps.index(connections(earlier), ConnectionReport::address);
         return connections().stream()
-                .filter(now -> before.stream()
-                        .anyMatch(was -> was.address().equals(now.address())
-                                && (was.state() == now.state() || (was.isBroken() && now.isBroken()))))
+                .filter(now -> before.get(now.address()).stream()
+                        .anyMatch(was -> was.state() == now.state() || (was.isBroken() && now.isBroken())))
                 .toList();
     }
 

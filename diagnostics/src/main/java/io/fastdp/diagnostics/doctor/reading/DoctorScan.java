@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -41,7 +41,7 @@ public final class DoctorScan {
 
     /** Reads a part. If that fails or times out, records the reason and returns the fallback. */
     public <T> T read(String what, T fallback, Callable<T> work) {
-        FutureTask<T> task = start(what, work);
+        Future<T> task = start(what, work);
         try {
             return await(task);
         } catch (TimeoutException e) {
@@ -62,15 +62,13 @@ public final class DoctorScan {
     }
 
     /** Starts reading a part in the background. */
-    <T> FutureTask<T> start(String what, Callable<T> work) {
+    <T> Future<T> start(String what, Callable<T> work) {
         progress.accept(what);
-        FutureTask<T> task = new FutureTask<>(work);
-        Threads.start("fastdp-doctor", task);
-        return task;
+        return Threads.submit("fastdp-doctor", work);
     }
 
     /** Waits for a part, for callers that handle each failure differently. A timeout does not cancel the task. */
-    <T> T await(FutureTask<T> task) throws TimeoutException, ExecutionException {
+    <T> T await(Future<T> task) throws TimeoutException, ExecutionException {
         long left = Math.min(timeout.part().toNanos(), remaining().toNanos());
         try {
             return task.get(Math.max(MIN_TIMEOUT.toNanos(), left), TimeUnit.NANOSECONDS);
