@@ -381,6 +381,9 @@ public final class PolicyEvaluator {
     /** The first match of each tier that the connection reaches. */
     private List<ClusterMatch> clusterMatches(
             NamespacedName pod, PolicyType type, AttemptedConnection flow, boolean isIsolated) {
+        if (clusterPolicies.isEmpty()) {
+            return List.of();
+        }
         List<ClusterPolicy> applying = applying(pod, type);
         List<ClusterMatch> matches = new ArrayList<>();
         for (Tier tier : isIsolated ? List.of(Tier.ADMIN) : List.of(Tier.values())) {

@@ -62,7 +62,7 @@ public final class RowJudge {
         FlowRow row = recorded.rows().get(index);
         var evaluator = new FlowEvaluator(recorded.header().networks());
         Function<PolicyEvaluator, ConnectionVerdict> verdict =
-                policies -> evaluator.evaluate(row.flow(), row.seenBy() == FlowRow.SeenBy.SENDER, policies);
+                evaluator.verdicts(row.flow(), row.seenBy() == FlowRow.SeenBy.SENDER);
         Optional<ConnectionVerdict.Side> blocking = verdict.apply(then).blocking();
         return blocking.isPresent() && verdict.apply(now).allowed()
                 ? blocking.map(side -> new Cut(index, side.type(), side.refusal()))

@@ -1,5 +1,7 @@
 package io.fastdp.flows.feature;
 
+import io.fastdp.base.concurrent.Futures;
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -24,9 +26,11 @@ import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 
 /** Gives {@code fastdp policy} the flow history. Stateless. */
 public final class RecordedConnections implements ConnectionHistory {
@@ -53,6 +57,10 @@ public final class RecordedConnections implements ConnectionHistory {
         Set<InetAddress> apiServers = source.apiServers(call.environment());
         boolean isExported = call.options().option(HistorySource.FILE).isPresent();
         List<NodeExport> exported = isExported ? source.read(List.of()) : List.of();
+        // A large export takes about as long to merge as the policies take to parse.
+        Optional<Future<Merged>> early = exported.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Threads.submit("fastdp-history", () -> Merged.of(exported, since)));
         return (namespaces, policies) -> {
             List<NodeExport> nodes = isExported ? exported : source.readIfAvailable(namespaces);
             if (nodes.isEmpty()) {
@@ -63,14 +71,24 @@ public final class RecordedConnections implements ConnectionHistory {
                         isExported ? List.of() : policies);
                 return isExported ? Optional.of((agent, answer, verdict, isJson) -> answer) : Optional.empty();
             }
-            ClusterHistory history = ClusterHistory.merge(nodes, since);
-            WorkloadCatalog catalog = history.catalog();
+            Merged merged = early.isPresent()
+                    ? Futures.await(early.get(), failure -> new IOException(Futures.message(failure.cause())))
+                    : Merged.of(nodes, since);
             Cluster cluster = source.cluster("", apiServers);
-            warn(call, new PolicyLint(cluster, history.networks(), catalog.changingLabels()), policies);
+            warn(call, new PolicyLint(cluster, merged.history().networks(), merged.changingLabels()), policies);
             return Optional.of((agent, answer, verdict, isJson) -> HistoryCheck.of(
-                            history, catalog, cluster, namespaces, rows -> cuts(agent, rows))
+                            merged.history(), merged.catalog(), cluster, namespaces, rows -> cuts(agent, rows))
                     .joinedWith(answer, verdict, isJson));
         };
+    }
+
+    private record Merged(
+            ClusterHistory history, WorkloadCatalog catalog, Set<Map.Entry<String, String>> changingLabels) {
+        static Merged of(List<NodeExport> nodes, Instant since) throws IOException {
+            ClusterHistory history = ClusterHistory.merge(nodes, since);
+            WorkloadCatalog catalog = history.catalog();
+            return new Merged(history, catalog, catalog.changingLabels());
+        }
     }
 
     private static void warn(Call call, PolicyLint lint, List<Policy> policies) {

@@ -13,6 +13,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -22,11 +23,11 @@ import java.util.stream.Stream;
  */
 public record FlowEvaluator(List<IpPrefix> networks) {
     /**
-     * Returns the verdict of policies on a flow.
+     * Returns a function that gives the verdict of any policies on a flow.
      *
      * @param isForwarded if the source is a node, whether it has masqueraded a client instead of connecting itself
      */
-    public ConnectionVerdict evaluate(RecordedFlow flow, boolean isForwarded, PolicyEvaluator policies) {
+    public Function<PolicyEvaluator, ConnectionVerdict> verdicts(RecordedFlow flow, boolean isForwarded) {
         // A workload has no address in the history. The first and the last address of the range stand in for the two
         // ends, because no container has them.
         boolean isIpv6 = flow.hasEnd(
@@ -45,12 +46,16 @@ public record FlowEvaluator(List<IpPrefix> networks) {
                 .toList();
         boolean isToOutside = flow.destination().kind() == FlowEnd.Kind.OUTSIDE;
         Optional<String> domain = isToOutside ? Optional.of(flow.destination().name()) : Optional.empty();
-        PolicyEvaluator among = policies.among(pods, domain);
-        if (flow.source().kind() == FlowEnd.Kind.NODE) {
-            PolicyEvaluator fromNode = among.fromNode(flow.source().name(), connection.source());
-            among = isForwarded ? fromNode.ofForwarded() : fromNode;
-        }
-        return flow.destination().address().isPresent() ? among.explain(connection) : among.explainUnicast(connection);
+        return policies -> {
+            PolicyEvaluator among = policies.among(pods, domain);
+            if (flow.source().kind() == FlowEnd.Kind.NODE) {
+                PolicyEvaluator fromNode = among.fromNode(flow.source().name(), connection.source());
+                among = isForwarded ? fromNode.ofForwarded() : fromNode;
+            }
+            return flow.destination().address().isPresent()
+                    ? among.explain(connection)
+                    : among.explainUnicast(connection);
+        };
     }
 
     /**

@@ -54,7 +54,8 @@ public record PolicyLookup(Optional<PolicyControl> policies, FlowEvaluator evalu
 
     private Optional<Refusal> refusal(FlowRow row, PolicyEvaluator present) {
         // The kernel does not record whether a node has forwarded a connection, so this assumes the stricter case.
-        ConnectionVerdict verdict = evaluator.evaluate(row.flow(), /* isForwarded= */ true, present);
+        ConnectionVerdict verdict =
+                evaluator.verdicts(row.flow(), /* isForwarded= */ true).apply(present);
         List<ConnectionVerdict.Side> local = switch (row.seenBy()) {
             case SENDER -> List.of(verdict.egress());
             case RECEIVER -> List.of(verdict.ingress());

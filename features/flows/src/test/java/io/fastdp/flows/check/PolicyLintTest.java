@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.flows.report.Cluster;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.manifest.PolicyFile;
-import io.fastdp.policy.model.PolicyReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +47,7 @@ class PolicyLintTest {
         PolicyFile file =
                 PolicyFile.read("-", new ByteArrayInputStream(manifest.getBytes(StandardCharsets.UTF_8)), "shop");
 
-        List<String> warnings = LINT.warnings(PolicyReader.read(file.policies().get(0)));
+        List<String> warnings = LINT.warnings(file.parsed().getFirst());
 
         assertThat(warnings)
                 .hasSize(warning == null ? 0 : 1)

@@ -138,11 +138,7 @@ public final class PolicyCommand {
         }
         Map<String, List<String>> form = json(options);
         form.putAll(PolicyUpload.encode(file.policies()).orElseThrow(() -> tooLarge(name)));
-        Optional<ConnectionHistory.Rows> recorded = selected.read(
-                file.namespaces(),
-                file.policies().stream()
-                        .map(each -> PolicyUpload.policy(JsonField.root(each)))
-                        .toList());
+        Optional<ConnectionHistory.Rows> recorded = selected.read(file.namespaces(), file.parsed());
         if (recorded.isPresent()) {
             form.put("skip-ended", List.of("true"));
         }

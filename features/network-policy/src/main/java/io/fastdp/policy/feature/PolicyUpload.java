@@ -100,7 +100,7 @@ final class PolicyUpload {
         return policies;
     }
 
-    static Policy policy(JsonField item) {
+    private static Policy policy(JsonField item) {
         return item.get("kind").value().equals(ClusterPolicy.KIND)
                 ? ClusterPolicyReader.read(item.members())
                 : PolicyReader.read(item.members());

@@ -8,6 +8,8 @@ import io.fastdp.policy.manifest.ManifestParser.Document;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.ClusterPolicyReader;
 import io.fastdp.policy.model.IpBlock;
+import io.fastdp.policy.model.NetworkPolicy;
+import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,10 +30,12 @@ import org.jspecify.annotations.Nullable;
  * are applied. Immutable.
  *
  * @param policies JSON trees with the name, namespace and spec of each policy
+ * @param parsed the same policies as the agent reads them
  * @param skipped the kind and name of every other object in the file
  * @param warnings the parts of the file that silently have no effect, each with its line
  */
-public record PolicyFile(List<Map<String, Object>> policies, List<String> skipped, List<String> warnings) {
+public record PolicyFile(
+        List<Map<String, Object>> policies, List<Policy> parsed, List<String> skipped, List<String> warnings) {
     private static final String STANDARD_INPUT = "-";
     private static final int MAX_FILE_SIZE = 16 << 20;
     private static final int MAX_DEPTH = 100;
@@ -49,14 +53,8 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
 
     /** The namespaces that the policies concern; empty for all, if there is a cluster policy. */
     public List<String> namespaces() {
-        List<String> all = policies.stream()
-                .map(each -> JsonField.root(each)
-                        .get("metadata")
-                        .get("namespace")
-                        .optional(JsonField::string)
-                        .orElse(""))
-                .distinct()
-                .toList();
+        List<String> all =
+                parsed.stream().map(each -> each.name().namespace()).distinct().toList();
         return all.contains("") ? List.of() : all;
     }
 
@@ -92,7 +90,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
                             + (isTemplate ? ". For a Helm template, pass the output of 'helm template'" : ""),
                     e);
         }
-        return new PolicyFile(collector.policies, collector.skipped, warnings);
+        return new PolicyFile(collector.policies, collector.parsed, collector.skipped, warnings);
     }
 
     /** Finds the first character outside comments that looks like a space, but is text to YAML. Web pages have such. */
@@ -130,6 +128,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
     private static final class PolicyCollector {
         private final String namespace;
         private final List<Map<String, Object>> policies = new ArrayList<>();
+        private final List<Policy> parsed = new ArrayList<>();
         private final List<String> skipped = new ArrayList<>();
         private final Consumer<String> warnings;
         private int values;
@@ -162,7 +161,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             Map<?, ?> metadata = object.get("metadata") instanceof Map<?, ?> map ? map : Map.of();
             String name = text(metadata, "name", "", line);
             if (own.equals(ClusterPolicy.KIND) && version.startsWith(ClusterPolicy.GROUP + "/")) {
-                policies.add(clusterPolicy(object, name, version, line));
+                addClusterPolicy(object, name, version, line);
                 return;
             }
             if (!SIMILAR_KIND.matcher(own).matches()
@@ -177,7 +176,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             if (name.isEmpty()) {
                 throw new IOException(line + ": the " + KIND + " that begins here has no metadata.name");
             }
-            policies.add(policy(object, name, text(metadata, "namespace", namespace, line), line));
+            addPolicy(object, name, text(metadata, "namespace", namespace, line), line);
         }
 
         private void skip(String kind, String version, String name, int line) {
@@ -197,7 +196,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             return value == null || value.equals("") ? otherwise : value.toString();
         }
 
-        private Map<String, Object> policy(Map<?, ?> object, String name, String of, int line) throws IOException {
+        private void addPolicy(Map<?, ?> object, String name, String of, int line) throws IOException {
             Map<String, Object> policy = new LinkedHashMap<>();
             JsonField whole = JsonField.root(tree(object, "", line, 0));
             JsonField forwarded = whole.get("metadata").get("annotations").get(IpBlock.FORWARDED);
@@ -213,20 +212,21 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
                                     Map.of(IpBlock.FORWARDED, forwarded.string()))
                             : Map.of("name", name, "namespace", of));
             policy.put("spec", whole.has("spec") ? whole.get("spec").value() : Map.of());
+            NetworkPolicy read = PolicyReader.read(policy);
             try {
                 // The agent reports the reader's errors itself, together with their effect on connections.
-                if (PolicyReader.read(policy).problems().isEmpty()) {
-                    PolicyValidator.validate(whole);
+                if (read.problems().isEmpty()) {
+                    PolicyValidator.validate(whole, read);
                 }
             } catch (JsonFieldException e) {
                 throw new IOException(
                         line + ": Kubernetes would refuse the " + KIND + " " + name + ": " + e.getMessage(), e);
             }
-            return policy;
+            policies.add(policy);
+            parsed.add(read);
         }
 
-        private Map<String, Object> clusterPolicy(Map<?, ?> object, String name, String version, int line)
-                throws IOException {
+        private void addClusterPolicy(Map<?, ?> object, String name, String version, int line) throws IOException {
             if (!ClusterPolicy.VERSIONS.contains(version.substring(version.indexOf('/') + 1))) {
                 throw new IOException(line + ": there is no " + ClusterPolicy.KIND + " in " + version
                         + ": write apiVersion: " + ClusterPolicy.GROUP + "/" + ClusterPolicy.VERSIONS.get(0));
@@ -239,16 +239,17 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
                     Map.of("name", name),
                     "spec",
                     whole.get("spec").value());
+            ClusterPolicy read = ClusterPolicyReader.read(policy);
             try {
-                PolicyValidator.validateClusterPolicy(
-                        whole, ClusterPolicyReader.read(policy).problems().isEmpty());
+                PolicyValidator.validateClusterPolicy(whole, read.problems().isEmpty());
             } catch (JsonFieldException e) {
                 throw new IOException(
                         line + ": Kubernetes would refuse the " + ClusterPolicy.KIND + " " + name + ": "
                                 + e.getMessage(),
                         e);
             }
-            return policy;
+            policies.add(policy);
+            parsed.add(read);
         }
 
         private void count(int line, int depth) throws IOException {

@@ -5,12 +5,15 @@ import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.AddressParser;
+import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.model.PolicyReader;
+import io.fastdp.policy.model.PolicyType;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The checks of the Kubernetes API server that {@link PolicyReader} leaves out, because it must enforce whatever a
@@ -51,8 +54,12 @@ final class PolicyValidator {
 
     private PolicyValidator() {}
 
-    /** @throws JsonFieldException for the first field that the API server would refuse */
-    static void validate(JsonField policy) {
+    /**
+     * Checks a policy in which the reader has found no error.
+     *
+     * @throws JsonFieldException for the first field that the API server would refuse
+     */
+    static void validate(JsonField policy, NetworkPolicy read) {
         policy.rejectUnknown(Set.of("apiVersion", "kind", "metadata", "spec"));
         metadata(policy.get("metadata"));
         JsonField spec = policy.get("spec");
@@ -63,7 +70,9 @@ final class PolicyValidator {
         if (spec.get("policyTypes").listOrEmpty().size() > 2) {
             throw spec.get("policyTypes").invalid("has more than two entries");
         }
-        rulesOfBothDirections(policy);
+        if (Stream.of(PolicyType.values()).anyMatch(type -> read.rules(type).isEmpty() && spec.has(type.toString()))) {
+            rulesOfBothDirections(policy);
+        }
         selector(spec.get("podSelector"));
         for (JsonField rule : spec.get("ingress").listOrEmpty()) {
             rule.get("from").listOrEmpty().forEach(PolicyValidator::peer);

@@ -2,7 +2,6 @@ package io.fastdp.policy.model;
 
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
-import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.LabelSelector.Operator;
 import io.fastdp.policy.model.LabelSelector.Requirement;
@@ -45,15 +44,18 @@ public final class PolicyReader {
     private final boolean allowsForwarded;
     private final List<PolicyError> problems = new ArrayList<>();
 
-    private PolicyReader(ObjectMeta metadata) {
-        name = PodAndNamespaceReader.name(metadata);
-        allowsForwarded = Boolean.parseBoolean(metadata.annotations().get(IpBlock.FORWARDED));
+    /** Binding all of the metadata would take as long as reading the rules. */
+    private PolicyReader(JsonField metadata) {
+        name = new NamespacedName(
+                stringOrEmpty(metadata.get("namespace")).intern(), stringOrEmpty(metadata.get("name")));
+        allowsForwarded =
+                Boolean.parseBoolean(stringOrEmpty(metadata.get("annotations").get(IpBlock.FORWARDED)));
     }
 
     /** Never fails: errors are in {@link NetworkPolicy#problems}. */
     public static NetworkPolicy read(Map<String, Object> object) {
         JsonField root = JsonField.root(object);
-        return new PolicyReader(ObjectMeta.of(root)).policy(root.get("spec"));
+        return new PolicyReader(root.get("metadata")).policy(root.get("spec"));
     }
 
     private NetworkPolicy policy(JsonField spec) {
@@ -97,7 +99,6 @@ public final class PolicyReader {
         return types;
     }
 
-    /** For enumerations, whose error message lists the allowed values whatever the field's type. */
     private static String stringOrEmpty(JsonField field) {
         return field.isString() ? field.string() : "";
     }
