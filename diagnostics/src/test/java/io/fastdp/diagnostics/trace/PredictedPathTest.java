@@ -397,6 +397,7 @@ class PredictedPathTest {
                 List.of());
 
         assertThat(new TraceFormatter(trace).text())
+                .contains(answer == ProbeMatcher.Kind.ANSWER ? "is answered" : "or a firewall there rejects it")
                 .contains("The node's configuration predicted another path")
                 .doesNotContain("To do");
         JsonField json = RpcFormats.parse(new TraceFormatter(trace).json());
