@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 public final class Agent {
 
     private static final Duration START_LIMIT = Duration.ofSeconds(90);
+    private static final int PEERS_PER_START_LIMIT = 4;
 
     private final Node node;
     private final RunningCommand process;
@@ -149,13 +150,15 @@ public final class Agent {
     /** Waits until this many connections are established over the overlay, and returns the elapsed time. */
     public Duration awaitEstablished(String overlay, int peers) {
         String what = peers + " × established " + overlay;
+        // All agents of a lab share its processor time, so a large cluster takes longer to start.
+        Duration limit = START_LIMIT.multipliedBy(1 + peers / PEERS_PER_START_LIMIT);
         // The log is polled first, because HTTP requests would take CPU time from the handshake on a
         // single CPU.
-        Duration logged = Await.until(what, START_LIMIT, this::describe, () -> {
+        Duration logged = Await.until(what, limit, this::describe, () -> {
             failIfDead();
             return log().split("connection fully established", -1).length > peers;
         });
-        return logged.plus(Await.until(what, START_LIMIT, this::describe, () -> {
+        return logged.plus(Await.until(what, limit, this::describe, () -> {
             failIfDead();
             return connections()
                             .lines()
