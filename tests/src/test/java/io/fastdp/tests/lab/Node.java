@@ -94,9 +94,9 @@ public final class Node {
 
     /**
      * Runs a client command in this JVM, which saves the seconds that a new process takes in user-mode Linux. The
-     * program's own time limits do not grow on the slow processor of a guest, where a first use can exceed them. There, and only
-     * there, a command that reports such a timeout is repeated up to twice. The doctor is repeated on any machine, because
-     * it leaves out the checks that a busy one delays by three seconds.
+     * program's own time limits do not grow on the slow processor of a guest, where a first use can exceed them. There, a
+     * command that reports such a timeout is repeated up to twice. So is the doctor on any machine, because it skips the
+     * checks that a busy one delays by more than three seconds.
      */
     public CommandResult fastdp(String... arguments) {
         CommandResult result = runInThisJvm(arguments);

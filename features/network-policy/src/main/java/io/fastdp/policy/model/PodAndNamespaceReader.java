@@ -41,7 +41,7 @@ public final class PodAndNamespaceReader {
     }
 
     /** The name of any object; the namespace is blank if its kind has none. */
-    static NamespacedName name(ObjectMeta metadata) {
+    private static NamespacedName name(ObjectMeta metadata) {
         return new NamespacedName(metadata.namespace().intern(), metadata.name());
     }
 
