@@ -396,7 +396,7 @@ public final class PolicyEvaluator {
                         .ifPresent(matches::add);
             }
         }
-        return matches;
+        return List.copyOf(matches);
     }
 
     private Optional<ClusterMatch> match(
