@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.cli.install.InstalledSettings;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
@@ -67,6 +66,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** {@code fastdp doctor}: diagnoses this node and the other nodes, and prints each fault with its fix. Stateless. */
@@ -142,7 +142,7 @@ public record DoctorCommand(Map<String, String> environment, ListenAddress addre
         Future<NodeTable> members = isLocal || node.isPresent()
                 ? CompletableFuture.completedFuture(NodeTable.EMPTY)
                 : Threads.submit("fastdp-doctor-members", () -> {
-                    Uninterruptibles.awaitUninterruptibly(reported, timeout.part());
+                    var _ = reported.await(timeout.part().toMillis(), TimeUnit.MILLISECONDS);
                     return NodesCommand.fetch(client);
                 });
         ClusterFindings findings = new ClusterFindings();
