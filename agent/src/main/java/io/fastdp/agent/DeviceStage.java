@@ -12,6 +12,7 @@ import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.DataPath;
 import io.fastdp.controller.device.BridgeType;
+import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.forwarding.DatapathPorts;
 import io.fastdp.controller.secondary.HostIsolation;
 import io.fastdp.controller.startup.AdoptedState;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The first stage of the start: selects the data path, and creates or adopts its devices.
  *
- * @param isFirstStart whether the node had no devices
+ * @param isFirstStart whether the node had neither the agent's devices nor a container's port
  * @param locked the allocator's journal, if it had to be opened before any change
  */
 record DeviceStage(
@@ -48,7 +49,9 @@ record DeviceStage(
         DeviceSetupContext setup = DeviceSetupContext.open(
                 agent.config, agent.self, agent.kernel, agent.parts, agent.containers.writeLock(), agent.clock);
         BridgePlan plan = setup.plan();
-        boolean isFirstStart = setup.selector().detect(plan.bridge(), plan.datapath()) == BridgeType.NONE;
+        // Containers survive the deletion of their bridge. The existing tables protect them when they join the new one.
+        boolean isFirstStart = setup.selector().detect(plan.bridge(), plan.datapath()) == BridgeType.NONE
+                && setup.route().links().list().stream().noneMatch(DeviceNames::isPort);
         // The store's lock detects another running agent, whose devices must not be changed.
         return new DeviceStage(agent, setup, isFirstStart, isFirstStart ? Optional.empty() : openStore(agent));
     }

@@ -70,6 +70,10 @@ class IsolatedSubnetsIT {
         pods.get("red1").awaitPing(pods.get("red3"), cluster::logs);
         pods.get("red1").awaitPing(pods.get("red3").withDerivedIpv6(Lab.IPV6_RANGE), cluster::logs);
         pods.keySet().forEach(name -> FORGED.forEach(source -> census.sendAs(name, source)));
+        assertIsolatedUntilAllFramesArrive();
+    }
+
+    private void assertIsolatedUntilAllFramesArrive() {
         census.within().clear();
         Await.until("all frames within the networks", Lab.COMMAND_LIMIT, () -> census.within() + cluster.logs(), () -> {
             census.send();
@@ -98,6 +102,21 @@ class IsolatedSubnetsIT {
         cluster.agents().forEach(Agent::kill);
 
         assertIsolated();
+    }
+
+    /** With VXLAN devices, nothing but the containers' ports shows that the node had a network. */
+    @Test
+    void networksStayApartWhileADeletedBridgeIsReplaced() {
+        cluster = Cluster.start(2, FLAG, IPV6, "--no-openvswitch");
+        populate(2);
+        assertIsolated();
+
+        cluster.node(1).run("ip", "link", "del", "weave").orFail();
+
+        assertIsolatedUntilAllFramesArrive();
+        assertThat(cluster.agent(1).log())
+                .contains("restarting the agent with new devices")
+                .doesNotContain("Removed nftables tables");
     }
 
     @Thorough
