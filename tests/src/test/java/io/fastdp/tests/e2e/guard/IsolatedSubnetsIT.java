@@ -143,6 +143,12 @@ class IsolatedSubnetsIT {
         cluster.relaunchWith(1, FLAG, IPV6).awaitEstablished("fastdp", 1);
 
         pods.get("red1").awaitPing(pods.get("red3"), cluster::logs);
+        // The kernel forwards before the new agent has the gossip by which it knows whom it can ask.
+        Await.until(
+                "an answer from node02",
+                Lab.COMMAND_LIMIT,
+                cluster::logs,
+                () -> cluster.node(1).fastdp("doctor", "--node=node02").output().contains("node02"));
         assertThat(cluster.node(1).fastdp("doctor").output())
                 .contains("(10.32.1.1)", "recreate them", "are open on node02")
                 .doesNotContain("(10.32.0.9)");
