@@ -143,7 +143,7 @@ class IsolatedSubnetsIT {
         cluster.relaunchWith(1, FLAG, IPV6).awaitEstablished("fastdp", 1);
 
         pods.get("red1").awaitPing(pods.get("red3"), cluster::logs);
-        // The kernel forwards before the new agent has the gossip by which it knows whom it can ask.
+        // The agent computes its route to a new peer shortly after the connection is established.
         Await.until(
                 "an answer from node02",
                 Lab.COMMAND_LIMIT,
