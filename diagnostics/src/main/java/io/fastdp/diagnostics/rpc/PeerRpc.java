@@ -288,7 +288,8 @@ public final class PeerRpc implements AutoCloseable {
             pending.acknowledged = true;
             if (message.type() != RpcMessage.Type.ACK) {
                 pendingRequests.remove(message.requestId()); // ignores duplicate responses
-                reader.execute(() -> pending.result.complete(toResult(pending, message)));
+                // A stopping agent closes the mesh after this object.
+                Threads.executeOrDrop(reader, () -> pending.result.complete(toResult(pending, message)));
             }
         }
 

@@ -306,6 +306,22 @@ class PeerRpcTest {
         assertThat(answer.json()).contains("host3");
     }
 
+    @Test
+    void responseAfterCloseIsDropped() throws MalformedMessageException, ProtocolException {
+        List<byte[]> requests = new CopyOnWriteArrayList<>();
+        wire.put(PeerName.of(2), (UnicastGossiper) (source, payload) -> requests.add(payload));
+        CompletableFuture<RpcResult> answer = asker.request(PeerName.of(2), "echo", TEXT, Duration.ofSeconds(1));
+        long id = RpcMessage.decode(requests.getFirst()).requestId();
+        asker.close();
+
+        wire.get(PeerName.of(1))
+                .onUnicast(
+                        PeerName.of(2),
+                        RpcMessage.response(id, new Text("late")).encode());
+
+        assertThat(answer.join().outcome()).isEqualTo(Outcome.LATE);
+    }
+
     private static boolean await(CountDownLatch latch) {
         try {
             return latch.await(LONG.toSeconds(), TimeUnit.SECONDS);

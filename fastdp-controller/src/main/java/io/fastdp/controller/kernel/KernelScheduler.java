@@ -51,9 +51,7 @@ public final class KernelScheduler {
 
     /** Like {@link #run}, and returns the task's sequence number for {@link #isLast}. */
     synchronized long queue(String what, KernelWork work) {
-        if (!thread.isShutdown()) {
-            thread.execute(() -> guarded(what, work));
-        }
+        Threads.executeOrDrop(thread, () -> guarded(what, work));
         return ++queued;
     }
 
