@@ -62,9 +62,7 @@ public final class KernelScheduler {
 
     /** Queues work after a delay, once. */
     public void later(Duration delay, String what, KernelWork work) {
-        if (!thread.isShutdown()) {
-            var _ = thread.schedule(() -> guarded(what, work), delay.toMillis(), TimeUnit.MILLISECONDS);
-        }
+        schedule(delay.toNanos(), () -> guarded(what, work));
     }
 
     /**
@@ -84,10 +82,14 @@ public final class KernelScheduler {
             long untilMultiple = interval - Math.floorMod(System.nanoTime(), interval);
             repeat(untilMultiple < interval / 2 ? untilMultiple + interval : untilMultiple, interval, work);
         };
+        schedule(delay, once);
+    }
+
+    private void schedule(long delayNanos, Runnable task) {
         try {
-            var _ = thread.schedule(once, delay, TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("Periodic work ends, because the scheduler is closed");
+            LOG.debug("Delayed work is dropped, because the scheduler is closed");
         }
     }
 
