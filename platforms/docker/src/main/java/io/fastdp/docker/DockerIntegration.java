@@ -238,7 +238,7 @@ public final class DockerIntegration implements Closeable {
         try {
             endpoints.acquireShare(pool);
         } catch (IOException e) {
-            var _ = thread.schedule(() -> subnets.retry(pool), SHARE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            later(SHARE_RETRY_DELAY, () -> subnets.retry(pool));
             throw e;
         }
     }
@@ -298,6 +298,14 @@ public final class DockerIntegration implements Closeable {
         var _ = thread.scheduleWithFixedDelay(task, 0, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    private void later(Duration delay, Runnable task) {
+        try {
+            var _ = thread.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("A delayed Docker task is dropped, because the agent is shutting down");
+        }
+    }
+
     private void runInPool(Task task) {
         calls.execute(() -> runBestEffort(task));
     }
@@ -311,14 +319,11 @@ public final class DockerIntegration implements Closeable {
     }
 
     private void scheduleStartRetry() {
-        if (!isStartRetryScheduled.getAndSet(true) && !thread.isShutdown()) {
-            var _ = thread.schedule(
-                    () -> {
-                        isStartRetryScheduled.set(false);
-                        runInPool(this::retryFailedStarts);
-                    },
-                    START_RETRY_DELAY.toMillis(),
-                    TimeUnit.MILLISECONDS);
+        if (!isStartRetryScheduled.getAndSet(true)) {
+            later(START_RETRY_DELAY, () -> {
+                isStartRetryScheduled.set(false);
+                runInPool(this::retryFailedStarts);
+            });
         }
     }
 
