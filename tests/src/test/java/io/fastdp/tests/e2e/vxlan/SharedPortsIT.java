@@ -76,7 +76,7 @@ class SharedPortsIT {
     @Thorough
     void crowdedNodeRelays() {
         lab.cut(lab.node(2), lab.node(3));
-        start();
+        start(1);
 
         pod(2).awaitTcp(pod(3), this::logs);
     }
@@ -129,6 +129,11 @@ class SharedPortsIT {
     }
 
     private void start() {
+        start(2);
+    }
+
+    /** @param reachable how many nodes each peer of the crowded node can connect to */
+    private void start(int reachable) {
         launch(1);
         agents.get(1).awaitReady();
         CrowdedBridge.fill(crowded);
@@ -138,7 +143,7 @@ class SharedPortsIT {
             agent.awaitReady();
             pods.add(lab.node(number).pod("pod" + number, "10.32." + number + ".1/12"));
         });
-        agents.get(1).awaitEstablished("fastdp", 2);
+        agents.forEach((number, agent) -> agent.awaitEstablished("fastdp", number == 1 ? 2 : reachable));
         awaitEntry(pod(2), 2);
         awaitEntry(pod(3), 3);
         assertAllConnected();

@@ -21,9 +21,32 @@ public final class MulticastTraffic {
 
     private MulticastTraffic() {}
 
-    /** Whatever one sends to all, each of the others receives once. */
+    /**
+     * Checks that each pod receives every frame once that any of them sends to all. Frames can be duplicated or lost while
+     * routes change, which they still do for a moment after a connection is established. The round that counts therefore
+     * follows a round without either fault.
+     */
     public static void assertEachOnce(List<TestPod> pods) {
         awaitReachable(pods);
+        // Its own frames come to a pod by its kernel's loopback.
+        long wanted = (long) FRAMES * GROUPS.size() * pods.size();
+        List<List<Long>> earlier = new ArrayList<>();
+        Await.until("round of " + wanted + " frames in each of " + pods, LIMIT, earlier::toString, () -> {
+            earlier.add(sendRound(pods).get());
+            return earlier.getLast().stream().allMatch(count -> count == wanted);
+        });
+
+        Supplier<List<Long>> received = sendRound(pods);
+        Await.until(
+                wanted + " frames in each of " + pods,
+                LIMIT,
+                () -> received.get().toString(),
+                () -> received.get().stream().allMatch(count -> count >= wanted));
+        assertThat(received.get()).as("frames in " + pods).containsOnly(wanted);
+    }
+
+    /** Lets every pod ping every group. The result reads how many frames each pod has received since the round began. */
+    private static Supplier<List<Long>> sendRound(List<TestPod> pods) {
         List<EchoCounters> before = pods.stream().map(EchoCounters::of).toList();
         List<RunningCommand> pings = new ArrayList<>();
         for (TestPod from : pods) {
@@ -34,19 +57,10 @@ public final class MulticastTraffic {
         }
         // No pod answers a group: ping waits for a second, in which a frame could still come twice.
         pings.forEach(ping -> ping.await(LIMIT));
-
-        // Its own frames come to a pod by its kernel's loopback.
-        long wanted = (long) FRAMES * GROUPS.size() * pods.size();
-        Supplier<List<Long>> received = () -> IntStream.range(0, pods.size())
+        return () -> IntStream.range(0, pods.size())
                 .mapToObj(i ->
                         EchoCounters.of(pods.get(i)).received() - before.get(i).received())
                 .toList();
-        Await.until(
-                wanted + " frames in each of " + pods,
-                LIMIT,
-                () -> received.get().toString(),
-                () -> received.get().stream().allMatch(count -> count >= wanted));
-        assertThat(received.get()).as("frames in " + pods).containsOnly(wanted);
     }
 
     /** Until each knows where the others are; what is sent to an unknown address goes to all. */
