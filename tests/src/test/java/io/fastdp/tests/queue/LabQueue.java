@@ -7,8 +7,10 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Runs units in concurrent labs, in the given order as far as their needs and the processors allow. */
 final class LabQueue {
@@ -21,6 +23,10 @@ final class LabQueue {
 
     private final List<Unit> waiting;
     private final List<RunningLab> labs = new ArrayList<>();
+
+    /** The units that a crash of user-mode Linux has interrupted. Each gets one more attempt. */
+    private final Set<Unit> repeated = new HashSet<>();
+
     private final Durations durations;
     private final Path reports;
     private final ChildProcesses children;
@@ -71,15 +77,21 @@ final class LabQueue {
             return;
         }
         labs.remove(lab);
-        if (!lab.unfinished().isEmpty()) {
+        if (lab.unfinished().isEmpty()) {
+            return;
+        }
+        if (lab.hasCrashedOutsideNetworking() && repeated.add(lab.unfinished().element())) {
+            progress.reportCrash(lab.unfinished().element(), lab.place().kernel(), lab.endOfLog());
+        } else {
             String remark = "its lab ended with status %d, see %s"
                     .formatted(lab.process().exitValue(), lab.log());
             progress.report(
                     lab.unfinished().remove(),
                     lab.place().kernel(),
                     new UnitResult(UnitResult.Status.BROKEN, 0, remark));
-            waiting.addAll(0, lab.unfinished());
+            lab.endOfLog().forEach(System.out::println);
         }
+        waiting.addAll(0, lab.unfinished());
     }
 
     private void dropRefused() throws IOException {

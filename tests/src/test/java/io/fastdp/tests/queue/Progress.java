@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Prints the result of each unit. What JUnit's reports cannot tell {@code scripts/test} goes into the files {@code
- * broken} and {@code skipped}, one unit per line.
+ * broken}, {@code repeated} and {@code skipped}, one unit per line.
  */
 final class Progress {
     private static final int SLOWEST = 5;
@@ -34,7 +34,7 @@ final class Progress {
     }
 
     void report(Unit unit, LabKernel kernel, UnitResult result) throws IOException {
-        String label = "%s [%s, %s]".formatted(unit.name(), unit.setting().configuration(), kernel);
+        String label = label(unit, kernel);
         taken.put(label, result.seconds());
         finished++;
         finishedSeconds += durations.of(unit);
@@ -53,6 +53,18 @@ final class Progress {
         if (!result.failed()) {
             append("skipped", unit.name() + ": " + result.remark());
         }
+    }
+
+    /** Reports a unit that runs again, because user-mode Linux crashed under it. */
+    void reportCrash(Unit unit, LabKernel kernel, List<String> log) throws IOException {
+        String line = "repeated: " + label(unit, kernel) + ": user-mode Linux crashed outside networking";
+        System.out.println(line);
+        log.forEach(System.out::println);
+        append("repeated", line);
+    }
+
+    private static String label(Unit unit, LabKernel kernel) {
+        return "%s [%s, %s]".formatted(unit.name(), unit.setting().configuration(), kernel);
     }
 
     private String estimate() {

@@ -6,6 +6,7 @@ import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.run.Need;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,12 @@ import java.util.Set;
  */
 record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished, Path log, Stopwatch current) {
     private static final Duration TIMEOUT = Duration.ofHours(4);
+
+    /** The exit status of {@code scripts/lab} for user-mode Linux that stopped outside the code which fastdp programs. */
+    private static final int CRASH_OUTSIDE_NETWORKING = 123;
+
+    /** Enough for the kernel's last messages, which {@code scripts/lab} appends to the log. */
+    private static final int LAST_LINES = 45;
 
     static RunningLab start(
             List<Unit> units, Admission.Place place, Provisions provisions, Path reports, ChildProcesses children)
@@ -55,6 +62,20 @@ record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished
         variables.put(Environment.SCOPE_VARIABLE, setting.scope().toString());
         setting.seed().ifPresent(seed -> variables.put("FASTDP_E2E_SEED", String.valueOf(seed)));
         return new RunningLab(children.start(builder), place, new ArrayDeque<>(units), log, Stopwatch.createStarted());
+    }
+
+    /** Requires that the process has ended. */
+    boolean hasCrashedOutsideNetworking() {
+        return process.exitValue() == CRASH_OUTSIDE_NETWORKING;
+    }
+
+    /** Returns the log's last lines, indented. */
+    List<String> endOfLog() throws IOException {
+        List<String> lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+                .indent(4)
+                .lines()
+                .toList();
+        return lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size());
     }
 
     /** Returns the result of the first unfinished unit once it has one. The caller then removes that unit. */
