@@ -110,13 +110,13 @@ class RealKubernetesDoctorIT {
                 "--",
                 "sh",
                 "-c",
-                "fastdp doctor 2>&1; :");
+                "fastdp doctor --timeout=2m 2>&1; :");
     }
 
     /** The findings of the first node, from a shell on that node. */
     static String doctorOnHost(RealKubernetes kubernetes) {
         return kubernetes
-                .onNode(1, Environment.program() + " doctor --local 2>&1")
+                .onNode(1, Environment.program() + " doctor --local --timeout=2m 2>&1")
                 .output();
     }
 }
