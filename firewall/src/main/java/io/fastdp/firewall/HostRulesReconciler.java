@@ -192,12 +192,7 @@ public final class HostRulesReconciler implements AutoCloseable {
     }
 
     private void checkAndReschedule() {
-        Duration delay = reconcile();
-        try {
-            var _ = thread.schedule(this::checkAndReschedule, delay.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Firewall checks stop because the agent is shutting down");
-        }
+        Threads.scheduleOrDrop(thread, reconcile(), this::checkAndReschedule);
     }
 
     private void requestScan() {

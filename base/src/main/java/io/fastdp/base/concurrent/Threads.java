@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,15 @@ public final class Threads {
         } catch (RejectedExecutionException ended) {
             return;
         }
+    }
+
+    /** Queues a task after a delay, or drops it if the executor has shut down. */
+    public static void scheduleOrDrop(ScheduledExecutorService executor, Duration delay, Runnable task) {
+        executeOrDrop(
+                delayed -> {
+                    var _ = executor.schedule(delayed, delay.toNanos(), TimeUnit.NANOSECONDS);
+                },
+                task);
     }
 
     /** Returns a factory whose threads all have the given name. */

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -62,7 +61,7 @@ public final class KernelScheduler {
 
     /** Queues work after a delay, once. */
     public void later(Duration delay, String what, KernelWork work) {
-        schedule(delay.toNanos(), () -> guarded(what, work));
+        Threads.scheduleOrDrop(thread, delay, () -> guarded(what, work));
     }
 
     /**
@@ -82,15 +81,7 @@ public final class KernelScheduler {
             long untilMultiple = interval - Math.floorMod(System.nanoTime(), interval);
             repeat(untilMultiple < interval / 2 ? untilMultiple + interval : untilMultiple, interval, work);
         };
-        schedule(delay, once);
-    }
-
-    private void schedule(long delayNanos, Runnable task) {
-        try {
-            var _ = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Delayed work is dropped, because the scheduler is closed");
-        }
+        Threads.scheduleOrDrop(thread, Duration.ofNanos(delay), once);
     }
 
     /** Ends all periodic work, and waits for the run in progress. It would otherwise reopen what its owner has closed. */

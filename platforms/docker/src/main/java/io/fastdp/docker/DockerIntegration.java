@@ -238,7 +238,7 @@ public final class DockerIntegration implements Closeable {
         try {
             endpoints.acquireShare(pool);
         } catch (IOException e) {
-            later(SHARE_RETRY_DELAY, () -> subnets.retry(pool));
+            Threads.scheduleOrDrop(thread, SHARE_RETRY_DELAY, () -> subnets.retry(pool));
             throw e;
         }
     }
@@ -298,14 +298,6 @@ public final class DockerIntegration implements Closeable {
         var _ = thread.scheduleWithFixedDelay(task, 0, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void later(Duration delay, Runnable task) {
-        try {
-            var _ = thread.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("A delayed Docker task is dropped, because the agent is shutting down");
-        }
-    }
-
     private void runInPool(Task task) {
         calls.execute(() -> runBestEffort(task));
     }
@@ -320,7 +312,7 @@ public final class DockerIntegration implements Closeable {
 
     private void scheduleStartRetry() {
         if (!isStartRetryScheduled.getAndSet(true)) {
-            later(START_RETRY_DELAY, () -> {
+            Threads.scheduleOrDrop(thread, START_RETRY_DELAY, () -> {
                 isStartRetryScheduled.set(false);
                 runInPool(this::retryFailedStarts);
             });
