@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Throwables;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.http.HttpReply;
@@ -22,6 +23,7 @@ import io.fastdp.diagnostics.trace.TraceContext.Owner;
 import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
 import io.fastdp.diagnostics.trace.TraceContext.Policies;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
+import io.fastdp.diagnostics.trace.TraceContext.Trouble;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.IpVersion;
@@ -29,6 +31,7 @@ import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Optional;
@@ -39,43 +42,55 @@ import java.util.stream.Stream;
 
 /**
  * Queries the local agent on behalf of {@code fastdp trace}: where other nodes are, how they are reached, and whether
- * network policies allow a connection. If no agent responds, the methods return default values. Confined to one thread.
+ * network policies allow a connection. A failed query is not repeated. The methods then return default values, and
+ * {@link #locate} and {@link #policies} report the failure. Confined to one thread.
  */
 final class AgentQueries {
     private static final int OK = 200;
+    private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
 
     // The parameters of /policy/explain that say how the connection is translated.
     private static final String DIRECT = "";
     private static final String BY_SERVICE = "&service=true";
     private static final String FORWARDED = "&forwarded=true";
 
-    private static final Policies NONE = new Policies(false, Optional.empty(), Optional.empty(), "", Optional.empty());
-
     private final Tracer.Agent agent;
     private final Optional<AgentReport> report;
-    private final Optional<String> trouble;
+    private Optional<Trouble> trouble = Optional.empty();
+    private Optional<String> policyFailure = Optional.empty();
     private Optional<AgentReport> latest;
 
     /** Fetches the agent's report. Blocks. */
     AgentQueries(Tracer.Agent agent) {
         this.agent = agent;
-        Optional<AgentReport> read = Optional.empty();
-        Optional<String> why = Optional.empty();
-        try {
-            HttpReply reply = agent.get(ReportReader.PATH);
-            if (reply.status() == OK) {
-                read = Optional.of(ReportReader.parse(reply.body()));
-            } else {
-                why = Optional.of("the agent responded with HTTP status " + reply.status());
-            }
-        } catch (ReportReader.MalformedException e) {
-            why = Optional.of(String.valueOf(e.getMessage()));
-        } catch (IOException e) {
-            why = Optional.of("no agent responds here, so the destination's node is unknown");
+        this.report = fetchReport(ReportReader.PATH);
+        this.latest = report;
+    }
+
+    private Optional<AgentReport> fetchReport(String path) {
+        if (trouble.isPresent()) {
+            return Optional.empty();
         }
-        this.report = read;
-        this.latest = read;
-        this.trouble = why;
+        try {
+            HttpReply reply = agent.get(path);
+            if (reply.status() == OK) {
+                return Optional.of(ReportReader.parse(reply.body()));
+            }
+            trouble = Optional.of(new Trouble("the agent responded with HTTP status " + reply.status(), false));
+        } catch (IOException e) {
+            trouble = Optional.of(troubleOf(e));
+        }
+        return Optional.empty();
+    }
+
+    private static Trouble troubleOf(IOException e) {
+        if (e instanceof ReportReader.MalformedException) {
+            return new Trouble(String.valueOf(e.getMessage()), false);
+        }
+        return Throwables.getCausalChain(e).stream().anyMatch(SocketTimeoutException.class::isInstance)
+                ? new Trouble("the agent did not respond in time", false)
+                : new Trouble("no agent responds here", true);
     }
 
     Optional<AgentReport> report() {
@@ -172,21 +187,28 @@ final class AgentQueries {
 
     private Optional<PolicyExplanation> explain(InetAddress source, InetAddress destination, String port, String nat)
             throws CannotTraceException {
-        if (trouble.isPresent()) {
+        if (trouble.isPresent() || policyFailure.isPresent()) {
             return Optional.empty();
         }
         try {
             HttpReply reply = agent.get("/policy/explain?json=true&source=" + encoded(source.getHostAddress())
                     + "&destination=" + encoded(destination.getHostAddress()) + "&port=" + encoded(port) + nat);
-            if (reply.status() == 400) {
+            if (reply.status() == OK) {
+                return Optional.of(parse(reply.body()));
+            }
+            if (reply.status() == BAD_REQUEST) {
                 throw new CannotTraceException(reply.body().strip());
             }
-            return reply.status() == OK ? Optional.of(parse(reply.body())) : Optional.empty();
+            if (reply.status() != NOT_FOUND) { // an agent without network policies lacks the path
+                policyFailure =
+                        Optional.of(LogMessageFormatter.singleLine(reply.body().strip()));
+            }
         } catch (CannotTraceException e) {
             throw e;
         } catch (IOException e) {
-            return Optional.empty(); // the agent has exited
+            policyFailure = Optional.of(troubleOf(e).what());
         }
+        return Optional.empty();
     }
 
     /** Whether the agent knows that the destination is in a Service range. */
@@ -247,7 +269,7 @@ final class AgentQueries {
         Optional<PolicyExplanation> answer =
                 explain(source, target.ip(), question.portText(target.address().getPort()), nat);
         if (answer.isEmpty() || !answer.get().known()) {
-            return NONE;
+            return Policies.withoutVerdict(whyNoVerdict());
         }
         Optional<String> egress = blocked("egress", answer.get().egress());
         Optional<String> ingress = blocked("ingress", answer.get().ingress());
@@ -259,7 +281,13 @@ final class AgentQueries {
                 here.or(() -> targetIsHere ? ingress : Optional.empty()),
                 targetIsHere ? Optional.empty() : ingress,
                 reason("egress", answer.get().egress()) + allowedIngress,
-                answer.get().dnsBlocked().map(LogMessageFormatter::singleLine));
+                answer.get().dnsBlocked().map(LogMessageFormatter::singleLine),
+                Optional.empty());
+    }
+
+    /** Without the agent, the kernel still tells whether any policies are installed. */
+    private Optional<String> whyNoVerdict() {
+        return trouble.isPresent() && agent.policyDrops().isPresent() ? trouble.map(Trouble::what) : policyFailure;
     }
 
     /** Says that policies keep a pod from the cluster's DNS server, if they do. */
@@ -290,18 +318,9 @@ final class AgentQueries {
         return direction + ": " + LogMessageFormatter.singleLine(side.reason());
     }
 
-    private Optional<AgentReport> reportWith(MacAddress mac) {
-        try {
-            HttpReply reply = agent.get(ReportReader.PATH_WITH_MAC + mac);
-            return reply.status() == OK ? Optional.of(ReportReader.parse(reply.body())) : report;
-        } catch (IOException e) {
-            return report; // there is no agent, or it has stopped since
-        }
-    }
-
     /** Which node has a container's address, and how it is reached. */
     Agent locate(Optional<MacAddress> mac, HostReader host) throws IOException {
-        Optional<AgentReport> current = mac.flatMap(this::reportWith);
+        Optional<AgentReport> current = mac.flatMap(known -> fetchReport(ReportReader.PATH_WITH_MAC + known));
         latest = current.or(() -> report);
         Optional<RouterReport> found = current.map(AgentReport::router);
         Optional<RouterReport.MacOwner> owner = found.flatMap(router ->

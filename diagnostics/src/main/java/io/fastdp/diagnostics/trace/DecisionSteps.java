@@ -88,6 +88,12 @@ final class DecisionSteps {
         return TraceStep.decision(POLICIES, Verdict.PASSES, why);
     }
 
+    /** Network policies may drop the packet, but the agent has given no verdict. */
+    static TraceStep policiesUnknown(String why) {
+        return TraceStep.decision(POLICIES, Verdict.UNKNOWN, "may refuse it: " + why)
+                .counted(Counter.POLICIES);
+    }
+
     /** Network policies drop the packet, on either node. */
     static TraceStep blocked(String why) {
         return TraceStep.end(POLICIES, why, "'fastdp policy explain' shows the rule that comes closest to allowing it");

@@ -8,6 +8,7 @@ import io.fastdp.diagnostics.trace.StepCounters.Counter;
 import io.fastdp.diagnostics.trace.TraceContext.Host;
 import io.fastdp.diagnostics.trace.TraceContext.MatchingFlow;
 import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
+import io.fastdp.diagnostics.trace.TraceContext.Trouble;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -38,12 +39,16 @@ final class OverlayPredictor {
         }
         Optional<PathToPeer> connection = context.agent().connection();
         boolean inKernel = host.hasDatapath() || host.isDatapathTheBridge() || DeviceNames.isTunnel(port);
-        if (connection.isEmpty() && context.agent().trouble().isPresent() && !inKernel) {
+        Optional<Trouble> trouble = context.agent().trouble();
+        if (trouble.filter(Trouble::isAbsent).isPresent() && !inKernel) {
             return path.stop("agent", "is not running, and frames for other nodes need it", "start it");
         }
         if (connection.isEmpty()) {
             String destination = InetAddresses.toAddrString(context.target().ip());
-            return unclear("agent", context.agent().trouble().orElse("knows no node that has " + destination));
+            return unclear(
+                    "agent",
+                    trouble.map(it -> it.what() + ", so the destination's node is unknown")
+                            .orElse("knows no node that has " + destination));
         }
         return send(connection.get());
     }

@@ -352,14 +352,19 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             return policies(false) && path.passes(filter.acrossBridge());
         }
 
-        /** For a packet that leaves the pod network, the policies are a step only if they block it. */
+        /** For a packet that leaves the pod network, the policies are a step only if they may block it. */
         private boolean egressPolicies() {
-            return context.policies().blockedHere().isEmpty() || policies(false);
+            boolean mayBlock = context.policies().blockedHere().isPresent()
+                    || context.policies().failure().isPresent();
+            return !mayBlock || policies(false);
         }
 
         private boolean policies(boolean own) {
-            if (!context.policies().known() || own) {
+            if (own) {
                 return true;
+            }
+            if (!context.policies().known()) {
+                return path.passes(context.policies().failure().map(DecisionSteps::policiesUnknown));
             }
             Optional<String> blocked = context.policies().blockedHere();
             path.add(

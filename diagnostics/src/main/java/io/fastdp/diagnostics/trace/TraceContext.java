@@ -47,7 +47,12 @@ record TraceContext(
     /** Returns a copy without the remote policy verdict, for when the destination node reports that itself. */
     TraceContext withoutRemotePolicies() {
         Policies here = new Policies(
-                policies.known(), policies.blockedHere(), Optional.empty(), policies.summary(), policies.dnsBlocked());
+                policies.known(),
+                policies.blockedHere(),
+                Optional.empty(),
+                policies.summary(),
+                policies.dnsBlocked(),
+                policies.failure());
         return new TraceContext(question, source, target, pods, host, rules, traffic, agent, here, direct);
     }
 
@@ -249,7 +254,7 @@ record TraceContext(
      * @param relays the nodes between this one and the owner, in order
      */
     record Agent(
-            Optional<String> trouble,
+            Optional<Trouble> trouble,
             Optional<Owner> owner,
             Optional<PathToPeer> connection,
             List<Relay> relays,
@@ -264,6 +269,13 @@ record TraceContext(
             return connection.map(PathToPeer::address);
         }
     }
+
+    /**
+     * Why a query to the agent failed.
+     *
+     * @param isAbsent whether no agent is running, as opposed to one that is slow or has responded with an error
+     */
+    record Trouble(String what, boolean isAbsent) {}
 
     /**
      * Another node.
@@ -316,13 +328,24 @@ record TraceContext(
      * @param blockedThere the reason, if the destination node drops the packet
      * @param summary why this node lets the packet pass
      * @param dnsBlocked says that policies keep the source from the cluster's DNS server, if they do
+     * @param failure why the agent gave no verdict, although this node may enforce policies
      */
     record Policies(
             boolean known,
             Optional<String> blockedHere,
             Optional<String> blockedThere,
             String summary,
-            Optional<String> dnsBlocked) {}
+            Optional<String> dnsBlocked,
+            Optional<String> failure) {
+        static Policies withoutVerdict(Optional<String> failure) {
+            return new Policies(false, Optional.empty(), Optional.empty(), "", Optional.empty(), failure);
+        }
+
+        /** A verdict of which only the reason for a drop on this node is known. */
+        static Policies blocking(Optional<String> reason) {
+            return new Policies(reason.isPresent(), reason, Optional.empty(), "", Optional.empty(), Optional.empty());
+        }
+    }
 
     Optional<MacAddress> destinationMac() {
         return Optional.ofNullable(host.neighbours().get(target.ip()));

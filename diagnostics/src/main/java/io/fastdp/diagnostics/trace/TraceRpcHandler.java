@@ -109,7 +109,7 @@ public record TraceRpcHandler(
                                     Optional.of(path(previous, uplink)),
                                     List.of(),
                                     IsolatedSubnets.NONE),
-                            new Policies(blocked.isPresent(), blocked, Optional.empty(), "", Optional.empty()),
+                            Policies.blocking(blocked),
                             DirectRoute.OFF));
             return observe(host, context, watch, Duration.ofMillis(Math.min(MAX_MILLIS, request.milliseconds())));
         }

@@ -63,7 +63,7 @@ class PredictedPathTest {
     private Optional<Hop> first = hop("eth0", NEAR);
     private Optional<Hop> back = hop("eth0", WEB);
     private String rules = "";
-    private Policies policies = new Policies(false, Optional.empty(), Optional.empty(), "", Optional.empty());
+    private Policies policies = Policies.withoutVerdict(Optional.empty());
     private Optional<MatchingFlow> flow = Optional.empty();
     private Optional<Hop> outside = Optional.empty();
     private Optional<HostFault> refusal = Optional.empty();
@@ -284,10 +284,18 @@ class PredictedPathTest {
 
     @Test
     void policyEndsThePathAtTheNodeThatEnforcesIt() {
-        policies = new Policies(true, Optional.of("ingress: no rule matches"), Optional.empty(), "", Optional.empty());
+        policies = Policies.blocking(Optional.of("ingress: no rule matches"));
 
         assertThat(end()).isEqualTo("policies ingress: no rule matches");
         assertThat(devices(predicted())).containsExactly("eth0", "vethweplweb");
+    }
+
+    @Test
+    void policiesWithoutAVerdictMakeThePathUncertain() {
+        policies = Policies.withoutVerdict(Optional.of("no agent responds here"));
+
+        assertThat(predicted().arrives()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(devices(predicted())).containsExactly("eth0", "vethweplweb", "vethwepldb", "eth0");
     }
 
     @Test
@@ -340,7 +348,7 @@ class PredictedPathTest {
     @Test
     void egressPolicyEndsThePathToAnExternalAddress() {
         dialOutside();
-        policies = new Policies(true, Optional.of("egress: denied by rule 1"), Optional.empty(), "", Optional.empty());
+        policies = Policies.blocking(Optional.of("egress: denied by rule 1"));
 
         assertThat(end()).isEqualTo("policies egress: denied by rule 1");
     }

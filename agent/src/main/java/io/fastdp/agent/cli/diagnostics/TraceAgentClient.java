@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /** Gives {@code fastdp trace} and {@code fastdp capture} access to the local agent through its HTTP API. */
 public record TraceAgentClient(AgentClient client) implements Tracer.Agent {
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    /** Exceeds the time for which the agent delays a query about policies while it waits for the API server. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Override
     public HttpReply get(String page) throws IOException {

@@ -123,6 +123,26 @@ class TraceIT {
         }
     }
 
+    @Test
+    void policiesAreUnclearWhileTheAgentHangs() throws IOException {
+        try (KubernetesNode cluster = new KubernetesNode()) {
+            cluster.launch().awaitReady();
+            TestPod client = cluster.run("web");
+            TestPod server = cluster.run("db");
+            client.awaitPing(server, cluster.agent()::log);
+            cluster.allow("db", "job");
+            Await.until("the policy", Lab.COMMAND_LIMIT, cluster.agent()::log, () -> !client.reaches(server));
+            cluster.agent().pause();
+
+            CommandResult trace = cluster.node().fastdp("trace", client.address(), server.address());
+            cluster.agent().resume();
+
+            assertThat(trace.status()).as(trace.toString()).isEqualTo(1);
+            assertThat(trace.output().replaceAll("\\s+", " "))
+                    .containsPattern("policies unclear .*may refuse it: the agent did not respond in time");
+        }
+    }
+
     /** The path fails after the kernel was read, and before the packet is sent. */
     @Test
     void pathThatChangesMeanwhileIsTracedAgain() {
