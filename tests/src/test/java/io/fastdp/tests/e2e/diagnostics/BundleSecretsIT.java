@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -34,6 +35,9 @@ class BundleSecretsIT {
     private static final List<String> AUTHORITY = pem("CERTIFICATE", 1);
     private static final List<String> CLIENT = pem("CERTIFICATE", 2);
     private static final List<String> KEY = pem("EC PRIVATE KEY", 3);
+
+    /** It applies to this node's bundle, and again to those of the others. With the default, a slow guest omits parts. */
+    private static final Duration BUNDLE_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final Path SETTINGS = Path.of("/etc/fastdp");
@@ -67,14 +71,17 @@ class BundleSecretsIT {
             agent.awaitEstablished(Environment.encryptedOverlay(), 2);
 
             Path folder = first.lab().directory("bundles");
-            third.run(
+            third.start(
+                            "bundle",
                             "env",
                             "-C",
                             folder.toString(),
                             path,
                             Environment.program().toString(),
                             "bundle",
-                            "--all")
+                            "--all",
+                            "--timeout=" + BUNDLE_TIMEOUT.toSeconds())
+                    .await(BUNDLE_TIMEOUT.multipliedBy(2).plus(Lab.COMMAND_LIMIT))
                     .orFail();
 
             List<Path> bundles = files(folder);
