@@ -9,10 +9,11 @@ public record CommandResult(List<String> command, int status, String output, Str
         return status == 0;
     }
 
-    /** Whether the agent has given up an attachment, or the doctor a part of its checks, for lack of time. */
+    /** Whether the agent has given up an attachment, the doctor some checks, or a trace a query, for lack of time. */
     boolean ranOutOfTime() {
         return errors.contains("is busy; try again later")
-                || (errors.contains("not seen: ") && errors.contains(": timed out"));
+                || (errors.contains("not seen: ") && errors.contains(": timed out"))
+                || output.replaceAll("\\s+", " ").contains("the agent did not respond in time");
     }
 
     /** Returns this result, or throws an error with the full output if the command failed. */
