@@ -1,12 +1,15 @@
 package io.fastdp.netlink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -14,6 +17,10 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** A network namespace for one test, with only the loopback device. */
@@ -93,6 +100,37 @@ public final class TestNamespace implements Closeable {
         try (DatagramChannel socket = udp(address, sourcePort);
                 DatagramChannel receiver = udp(address, destinationPort)) { // otherwise the kernel answers with ICMP
             socket.send(ByteBuffer.allocate(4), receiver.getLocalAddress());
+        }
+    }
+
+    /** Work that changes the packet filter. */
+    public interface Change {
+        void make() throws IOException;
+    }
+
+    /** Repeats a change while datagrams pass the loopback device without pause, and fails if one of them is lost. */
+    public void repeatWithoutLoss(int times, Change change) throws IOException {
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        try (DatagramChannel channel = udp(IPV4, 0);
+                ExecutorService sender = Executors.newSingleThreadExecutor()) {
+            DatagramSocket socket = channel.socket();
+            socket.setSoTimeout(10_000);
+            Future<?> traffic = sender.submit(() -> {
+                while (!hasEnded.get()) {
+                    DatagramPacket packet = new DatagramPacket(new byte[4], 4, socket.getLocalSocketAddress());
+                    socket.send(packet);
+                    socket.receive(packet);
+                }
+                return null;
+            });
+            try {
+                for (int i = 0; i < times; i++) {
+                    change.make();
+                }
+            } finally {
+                hasEnded.set(true);
+            }
+            assertThatCode(traffic::get).as("a lost datagram").doesNotThrowAnyException();
         }
     }
 

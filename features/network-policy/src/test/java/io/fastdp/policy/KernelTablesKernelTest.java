@@ -3,10 +3,13 @@ package io.fastdp.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.firewall.table.HookPriority;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.TestNamespace;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftVerdict;
@@ -35,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** Runs in a network namespace of its own, without packets. */
+/** Runs in a network namespace of its own. */
 public class KernelTablesKernelTest {
     private NetworkNamespace namespace;
     private KernelTables kernel;
@@ -113,6 +116,26 @@ public class KernelTablesKernelTest {
             next.write(tables(scene));
 
             assertThat(nft.generation()).isEqualTo(generation);
+        }
+    }
+
+    @Test
+    void noPacketIsLostWhenAHookGoesAndItsTargetIsRewritten() throws IOException {
+        Rule accept = Rule.of(NftVerdict.ACCEPT);
+        Chain hook = Chain.at(
+                NftHook.INPUT, HookPriority.POLICY_TO_NODE, "input", List.of(Rule.of(NftVerdict.goTo("check"))));
+        Table hooked =
+                Table.of(PolicyState.FILTER, List.of(), List.of(), List.of(hook, Chain.of("check", List.of(accept))));
+        Table unhooked =
+                Table.of(PolicyState.FILTER, List.of(), List.of(), List.of(Chain.of("check", List.of(accept, accept))));
+        try (TestNamespace host = TestNamespace.create();
+                KernelTables tables = KernelTables.open(host.kernel())) {
+            host.repeatWithoutLoss(50, () -> {
+                tables.write(List.of(hooked));
+                tables.write(List.of(unhooked));
+            });
+
+            assertThat(tables.chains()).containsExactly("check");
         }
     }
 

@@ -183,7 +183,7 @@ public final class ManagedTable implements Closeable {
             }
         });
         changeElements(before, wanted, changes);
-        changeChains(known == null, before, wanted, changes);
+        List<NftChange> last = changeChains(known == null, before, wanted, changes);
         for (NftSet set :
                 known == null ? nft().sets(name) : Sets.difference(before.sets.keySet(), wanted.sets.keySet())) {
             boolean endsWithItsRule = set.name().startsWith("__");
@@ -194,6 +194,7 @@ public final class ManagedTable implements Closeable {
         }
         Sets.difference(before.counters, wanted.counters).forEach(counter -> changes.add(make.deleteCounter(counter)));
         ownCommits.commit(nft(), changes);
+        ownCommits.commit(nft(), last);
         written = wanted;
     }
 
@@ -229,7 +230,12 @@ public final class ManagedTable implements Closeable {
         }
     }
 
-    private void changeChains(boolean isUnknown, TableContent before, TableContent wanted, List<NftChange> changes)
+    /**
+     * Returns the deletions that need a later commit. The kernel can drop packets that a base chain sends to a rewritten
+     * chain while the same commit deletes that base chain (ADR 40).
+     */
+    private List<NftChange> changeChains(
+            boolean isUnknown, TableContent before, TableContent wanted, List<NftChange> changes)
             throws NetlinkException {
         Map<String, Chain> changed = new LinkedHashMap<>();
         wanted.chains.forEach((key, chain) -> {
@@ -248,12 +254,17 @@ public final class ManagedTable implements Closeable {
         outdated.forEach(fingerprints::remove);
         Map<String, Chain> missing = new LinkedHashMap<>(changed);
         List<NftChange> deletions = new ArrayList<>();
+        List<NftChange> last = new ArrayList<>();
+        boolean rewrites =
+                found.stream().anyMatch(chain -> chain.base().isEmpty() && changed.containsKey(chain.name()));
         for (NftChain chain : found) {
             Chain next = changed.get(chain.name());
             if (next != null || !wanted.chains.containsKey(chain.name())) {
                 changes.add(make.flushChain(chain.name()));
                 if (next != null && next.matches(chain) && !restored.contains(chain)) {
                     missing.remove(chain.name());
+                } else if (next == null && rewrites && chain.isAcceptingBase()) {
+                    last.add(make.deleteChain(chain.name()));
                 } else {
                     deletions.add(make.deleteChain(chain.name()));
                 }
@@ -262,6 +273,7 @@ public final class ManagedTable implements Closeable {
         changes.addAll(deletions);
         missing.values().forEach(chain -> changes.add(chain.addTo(make)));
         changed.forEach((key, chain) -> rulesOf(chain).forEach(rule -> changes.add(make.appendRule(key, rule))));
+        return last;
     }
 
     /** Some kernels delete a chain with its device and others keep it, so only the kernel knows which ones remain. */

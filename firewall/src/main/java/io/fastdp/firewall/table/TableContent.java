@@ -33,7 +33,7 @@ public final class TableContent {
 
         /** Whether the kernel's chain of this name has the right hook, priority and policy. */
         default boolean matches(NftChain found) {
-            return found.base().filter(base -> !base.drops()).isPresent();
+            return found.isAcceptingBase();
         }
     }
 

@@ -135,6 +135,24 @@ class ManagedTableKernelTest {
         }
     }
 
+    /** A restarted agent rewrites all chains, and may want other hooks than its predecessor. */
+    @Test
+    void noPacketIsLostWhenAHookGoesAndItsTargetIsRewritten() throws IOException {
+        TableContent unhooked = new TableContent()
+                .chain(NftChain.of("check"), List.of(NftRule.builder().accept()));
+        TableContent hooked = unhooked.copy()
+                .chain(
+                        NftChain.accepting(NftHook.INPUT, 0, "input"),
+                        List.of(NftRule.builder().goTo("check")));
+
+        host.repeatWithoutLoss(50, () -> {
+            table.reconcile(hooked);
+            table.reconcile(unhooked);
+        });
+
+        assertThat(run("list table TABLE")).contains("chain check").doesNotContain("chain input");
+    }
+
     @Test
     void countedPacketsAreNoChange() throws IOException {
         table.write(new TableContent()

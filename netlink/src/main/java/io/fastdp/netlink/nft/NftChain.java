@@ -36,6 +36,11 @@ public record NftChain(String name, Optional<Base> base) {
         return at(hook, priority, /* drops= */ false, name);
     }
 
+    /** Whether this is a base chain whose policy accepts packets. Without rules, such a chain has no effect. */
+    public boolean isAcceptingBase() {
+        return base.filter(at -> !at.drops()).isPresent();
+    }
+
     /** Whether forwarded packets of {@link NftFamily#IP} or {@link NftFamily#IP6} traverse this chain in the given table. */
     public boolean forwards(NftFamily packets, TableName table) {
         return (table.family() == packets || table.family() == NftFamily.INET)

@@ -185,18 +185,20 @@ public final class KernelTables implements Closeable {
 
     private void change(List<Table> from, List<Table> to) throws NetlinkException {
         List<Table> staged = TableDiff.staged(from, to);
+        List<Table> switched = TableDiff.withEmptiedHooks(from, to);
         try {
             commit(from, staged);
             if (hooks(staged) > hooks(from)) {
                 awaitPacketsInFlight();
             }
             try {
-                commit(staged, to);
+                commit(staged, switched);
             } catch (RefusedChangeException e) {
-                rollBack(staged, from);
+                deleteUnused(staged, from);
                 throw e;
             }
             isKnown = true;
+            deleteUnused(switched, to);
         } catch (RefusedChangeException e) {
             throw e;
         } catch (NetlinkException e) {
@@ -228,11 +230,11 @@ public final class KernelTables implements Closeable {
     }
 
     /**
-     * Deletes the staged parts. If that fails they stay unused, until the next write reads the tables and deletes them.
+     * Deletes parts that change no verdict. If that fails they stay, until the next write reads the tables and deletes them.
      */
-    private void rollBack(List<Table> staged, List<Table> before) {
+    private void deleteUnused(List<Table> with, List<Table> without) {
         try {
-            commit(staged, before);
+            commit(with, without);
         } catch (NetlinkException e) {
             isKnown = false;
         }

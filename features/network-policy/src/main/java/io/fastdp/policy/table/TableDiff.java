@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  *
  * <p>A packet that is being filtered during a commit may see a mix of old and new content (ADR 40). Tables that carry
  * traffic are therefore changed in two transactions. The first only adds the new chains, sets and counters, which change
- * no verdict yet (see {@link #staged}). The second switches to the desired tables. A whole table is replaced only
+ * no verdict yet (see {@link #staged}). The second switches to the desired tables. Base chains
+ * that are no longer needed need a third (see {@link #withEmptiedHooks}). A whole table is replaced only
  * if a set or chain changes its type, which the kernel cannot do in place.
  */
 public final class TableDiff {
@@ -79,6 +80,36 @@ public final class TableDiff {
                 joined(have.counters(), want.counters()),
                 joined(have.sets().values(), newSets),
                 joined(have.chains().values(), newChains));
+    }
+
+    /**
+     * The wanted tables with the base chains that only the present ones have, emptied. They decide exactly as the wanted
+     * tables. The kernel can drop packets that a base chain sends to a rewritten chain while the same commit deletes
+     * that base chain.
+     */
+    public static List<Table> withEmptiedHooks(Collection<Table> have, Collection<Table> want) {
+        return want.stream()
+                .map(table -> have.stream()
+                        .filter(old -> old.name().equals(table.name()))
+                        .findFirst()
+                        .map(old -> withEmptiedHooks(old, table))
+                        .orElse(table))
+                .toList();
+    }
+
+    private static Table withEmptiedHooks(Table have, Table want) {
+        List<Chain> emptied = have.chains().values().stream()
+                .filter(chain ->
+                        chain.chain().isAcceptingBase() && !want.chains().containsKey(chain.name()))
+                .map(chain -> new Chain(chain.chain(), List.of(), /* isStaged= */ false))
+                .toList();
+        return emptied.isEmpty()
+                ? want
+                : Table.of(
+                        want.name(),
+                        want.counters(),
+                        want.sets().values(),
+                        joined(want.chains().values(), emptied));
     }
 
     private static <T> List<T> joined(Collection<T> some, Collection<T> more) {
