@@ -27,9 +27,9 @@ import java.util.stream.Stream;
  *
  * <p>A packet that is being filtered during a commit may see a mix of old and new content (ADR 40). Tables that carry
  * traffic are therefore changed in two transactions. The first only adds the new chains, sets and counters, which change
- * no verdict yet (see {@link #staged}). The second switches to the desired tables. Base chains
- * that are no longer needed need a third (see {@link #withEmptiedHooks}). A whole table is replaced only
- * if a set or chain changes its type, which the kernel cannot do in place.
+ * no verdict yet (see {@link #staged}). The second switches to the desired tables. If base chains are left over, a
+ * third deletes them (see {@link #withEmptiedHooks}). A whole table is replaced only if a set or chain changes its type,
+ * which the kernel cannot do in place.
  */
 public final class TableDiff {
     private final TableChanges make;
