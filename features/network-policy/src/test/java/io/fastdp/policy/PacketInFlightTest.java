@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,15 +90,13 @@ class PacketInFlightTest {
             List<Table> before = state.compile().tables();
             change();
             List<Table> after = state.compile().tables();
-            List<Table> staged = TableDiff.staged(before, after);
+            List<List<Table>> states = statesBetween(before, after);
             for (int i = 0; i < FLOWS; i++) {
                 AttemptedConnection flow = flow();
                 NftHook hook = objects.pick(HOOKS);
                 boolean allowed = passes(new PacketFilter(before), hook, flow);
                 if (allowed == passes(new PacketFilter(after), hook, flow)) {
-                    String when = "seed " + seed + ", step " + step;
-                    assertThroughout(before, staged, hook, flow, allowed, when);
-                    assertThroughout(staged, after, hook, flow, allowed, when);
+                    assertThroughout(states, hook, flow, allowed, "seed " + seed + ", step " + step);
                     refused += allowed ? 0 : 1;
                 }
             }
@@ -120,14 +119,12 @@ class PacketInFlightTest {
         addPod("closed", "late", "here", "10.1.0.200");
         List<Table> with = state.compile().tables();
         assertThat(without.get(0).chains()).doesNotContainKey("egress");
+        assertThat(TableDiff.withEmptiedHooks(with, without)).isNotEqualTo(without);
 
-        for (List<List<Table>> change : List.of(List.of(without, with), List.of(with, without))) {
-            List<Table> staged = TableDiff.staged(change.get(0), change.get(1));
+        for (List<List<Table>> states : List.of(statesBetween(without, with), statesBetween(with, without))) {
             for (String source : List.of("10.1.0.200", "10.1.0.0")) {
                 var flow = new AttemptedConnection(Nodes.address(source), Nodes.address("192.0.2.1"), UDP, 53);
-                boolean allowed = source.equals("10.1.0.0");
-                assertThroughout(change.get(0), staged, hook, flow, allowed, "first commit");
-                assertThroughout(staged, change.get(1), hook, flow, allowed, "second commit");
+                assertThroughout(states, hook, flow, source.equals("10.1.0.0"), "from " + source);
             }
         }
     }
@@ -162,17 +159,26 @@ class PacketInFlightTest {
                 objects.port());
     }
 
+    /** The tables before a change, and after each of its commits. */
+    private static List<List<Table>> statesBetween(List<Table> before, List<Table> after) {
+        return Stream.of(before, TableDiff.staged(before, after), TableDiff.withEmptiedHooks(before, after), after)
+                .distinct()
+                .toList();
+    }
+
     private static void assertThroughout(
-            List<Table> from, List<Table> to, NftHook hook, AttemptedConnection flow, boolean allowed, String when) {
-        PacketFilter filter;
-        int lookups = 0;
-        do {
-            filter = new PacketFilter(from, to, lookups);
-            assertThat(passes(filter, hook, flow))
-                    .as("%s: %s with a commit after %d lookups", when, flow, lookups)
-                    .isEqualTo(allowed);
-            lookups++;
-        } while (filter.hasMetCommit());
+            List<List<Table>> states, NftHook hook, AttemptedConnection flow, boolean allowed, String when) {
+        for (int commit = 1; commit < states.size(); commit++) {
+            PacketFilter filter;
+            int lookups = 0;
+            do {
+                filter = new PacketFilter(states.get(commit - 1), states.get(commit), lookups);
+                assertThat(passes(filter, hook, flow))
+                        .as("%s: %s with commit %d after %d lookups", when, flow, commit, lookups)
+                        .isEqualTo(allowed);
+                lookups++;
+            } while (filter.hasMetCommit());
+        }
     }
 
     private static boolean passes(PacketFilter filter, NftHook hook, AttemptedConnection flow) {
