@@ -67,14 +67,17 @@ public final class DoctorScan {
         return Threads.submit("fastdp-doctor", work);
     }
 
-    /** Waits for a part, for callers that handle each failure differently. A timeout does not cancel the task. */
+    /**
+     * Waits for a part, for callers that handle each failure differently. A timeout does not cancel the task. An interrupt counts
+     * as a timeout, because it ends a scan whose requester has stopped waiting.
+     */
     <T> T await(Future<T> task) throws TimeoutException, ExecutionException {
         long left = Math.min(timeout.part().toNanos(), remaining().toNanos());
         try {
             return task.get(Math.max(MIN_TIMEOUT.toNanos(), left), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ExecutionException(e);
+            throw new TimeoutException("the scan was interrupted");
         }
     }
 

@@ -37,6 +37,21 @@ class DoctorScanTest {
     }
 
     @Test
+    void partsOfAnInterruptedScanHaveTimedOut() {
+        DoctorScan scan = new DoctorScan(DoctorTimeout.DEFAULT, what -> {});
+
+        Thread.currentThread().interrupt();
+        boolean isRead = scan.read("files", false, () -> {
+            Thread.sleep(Duration.ofMinutes(1));
+            return true;
+        });
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(isRead).isFalse();
+        assertThat(scan.unseen()).containsExactly("files: timed out");
+    }
+
+    @Test
     @Tag("slow")
     void aLongerTimeoutAlsoAppliesToEachPart() {
         DoctorScan scan = new DoctorScan(new DoctorTimeout(Duration.ofMinutes(5)), what -> {});
