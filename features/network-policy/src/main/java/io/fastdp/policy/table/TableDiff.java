@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -57,9 +58,8 @@ public final class TableDiff {
      */
     public static List<Table> staged(Collection<Table> have, Collection<Table> want) {
         return have.stream()
-                .map(old -> want.stream()
-                        .filter(table -> table.name().equals(old.name()) && hasSameTypes(old, table))
-                        .findFirst()
+                .map(old -> named(want, old.name())
+                        .filter(table -> hasSameTypes(old, table))
                         .map(table -> staged(old, table))
                         .orElse(old))
                 .toList();
@@ -89,9 +89,7 @@ public final class TableDiff {
      */
     public static List<Table> withEmptiedHooks(Collection<Table> have, Collection<Table> want) {
         return want.stream()
-                .map(table -> have.stream()
-                        .filter(old -> old.name().equals(table.name()))
-                        .findFirst()
+                .map(table -> named(have, table.name())
                         .map(old -> withEmptiedHooks(old, table))
                         .orElse(table))
                 .toList();
@@ -110,6 +108,10 @@ public final class TableDiff {
                         want.counters(),
                         want.sets().values(),
                         joined(want.chains().values(), emptied));
+    }
+
+    private static Optional<Table> named(Collection<Table> tables, TableName name) {
+        return tables.stream().filter(table -> table.name().equals(name)).findFirst();
     }
 
     private static <T> List<T> joined(Collection<T> some, Collection<T> more) {
