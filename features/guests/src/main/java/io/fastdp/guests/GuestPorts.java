@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * standby → active  a RARP arrives, or KubeVirt marks the pod
  * standby → vacant  no living node has the MAC address
  * active  → vacant  another node announces the MAC address
- * vacant  → active  a frame from the MAC address arrives
+ * vacant  → active  a frame from the MAC address arrives, or the pod is still the marked target of a migration
  * </pre>
  *
  * <p>If the container's own interface has the MAC address, there is no guest to wait for. Its port is active whenever no living node has the address.
@@ -114,9 +114,9 @@ public final class GuestPorts implements GuestPort.Admission, Closeable {
         reconcile(Set.of());
     }
 
-    /** Ends the standby of a port whose guest has arrived without a RARP. */
+    /** Activates a port whose guest has arrived without a RARP. */
     public void activate(LinkIndex port) throws IOException {
-        reconcile(Sets.intersection(standby.ports(), Set.of(port)));
+        reconcile(Set.of(port));
     }
 
     private void reconcile(Set<LinkIndex> marked) throws IOException {
@@ -137,6 +137,32 @@ public final class GuestPorts implements GuestPort.Admission, Closeable {
             standby.audit();
             node.attached().search(node.search());
         }
+        deleteStaleEntries();
+    }
+
+    /** A frame from a vacant port leaves an entry in the bridge, which keeps local traffic there after another node has announced the guest again. */
+    private void deleteStaleEntries() throws NetlinkException {
+        for (Attachment each : guests()) {
+            GuestPort guest = each.guest().orElseThrow();
+            if (guest.state() == State.VACANT && isLearnt(each, guest.mac()) && isOnlyRemote(guest.mac())) {
+                NetlinkCalls.attempt(
+                        () -> node.route().fdb().deleteAll(List.of(FdbEntry.stat(each.hostIndex(), guest.mac()))),
+                        Errno.ENODEV);
+            }
+        }
+    }
+
+    private boolean isOnlyRemote(MacAddress mac) {
+        EndpointTable now = endpoints();
+        return now.remote().containsKey(mac) && !now.local().containsKey(mac);
+    }
+
+    private boolean isLearnt(Attachment container, MacAddress mac) throws NetlinkException {
+        return node.route()
+                .fdb()
+                .get(node.bridge(), mac)
+                .filter(entry -> entry.port().equals(container.hostIndex()))
+                .isPresent();
     }
 
     /** The containers that have a {@link GuestPort}. Any thread may call this. */
@@ -173,12 +199,7 @@ public final class GuestPorts implements GuestPort.Admission, Closeable {
         if (guest.isActive()) {
             return now.hasLeft(mac) || (isLocal && isRemote) ? State.VACANT : State.ACTIVE;
         }
-        if (!isRemote
-                && node.route()
-                        .fdb()
-                        .get(node.bridge(), mac)
-                        .filter(entry -> entry.port().equals(container.hostIndex()))
-                        .isPresent()) {
+        if (!isRemote && isLearnt(container, mac)) {
             return State.ACTIVE;
         }
         if (isLocal || mayBeElsewhere(mac)) {

@@ -9,18 +9,21 @@ import io.fastdp.controller.attach.PodRef;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.objects.KubeVirt;
+import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the launcher pods that are on standby, until KubeVirt marks them as running the guest. With the binding {@code
- * masquerade}, the guest's RARP ends inside the pod, so this is the only sign of its arrival. The thread {@code
- * fastdp-guests} starts with the first such pod. Thread-safe.
+ * Polls the launcher pods whose ports are not active, until KubeVirt marks them as running the guest. With the binding {@code
+ * masquerade}, the guest's RARP ends inside the pod, so this is the only sign of its arrival. The source pod then keeps the
+ * addresses until it ends, and each of its frames takes the MAC address back, which leaves the target's port vacant. The thread
+ * {@code fastdp-guests} starts with the first such pod. Thread-safe.
  */
 final class MigrationTargets implements AttachedContainers.Listener, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationTargets.class);
@@ -33,7 +36,7 @@ final class MigrationTargets implements AttachedContainers.Listener, Closeable {
     private volatile List<Attachment> waiting = List.of();
     private boolean isStarted;
 
-    /** @param onArrival is called with a port again and again, until its standby has ended */
+    /** @param onArrival is called with a port again and again, until it is active */
     MigrationTargets(ApiServerClient api, OpenProblems problems, Consumer<LinkIndex> onArrival) {
         this.api = api;
         this.onArrival = onArrival;
@@ -46,8 +49,8 @@ final class MigrationTargets implements AttachedContainers.Listener, Closeable {
         waiting = all.stream()
                 .filter(each -> each.pod().isPresent()
                         && each.guest()
-                                .filter(GuestPort::isOnStandby)
-                                .filter(guest -> !guest.addresses().isEmpty())
+                                .filter(guest ->
+                                        !guest.isActive() && !guest.addresses().isEmpty())
                                 .isPresent())
                 .toList();
         if (!waiting.isEmpty() && !isStarted) {
@@ -63,7 +66,7 @@ final class MigrationTargets implements AttachedContainers.Listener, Closeable {
         while (loop.nextRound()) {
             List<Attachment> targets = waiting;
             for (Attachment each : targets) {
-                if (runsGuest(each.pod().orElseThrow())) {
+                if (runsGuest(each.pod().orElseThrow(), each.guest().orElseThrow())) {
                     onArrival.accept(each.hostIndex());
                 }
             }
@@ -75,17 +78,25 @@ final class MigrationTargets implements AttachedContainers.Listener, Closeable {
         }
     }
 
-    private boolean runsGuest(PodRef ref) {
+    private boolean runsGuest(PodRef ref, GuestPort port) {
         try {
-            return api.pod(ref.namespace(), ref.name())
+            Optional<PodObject> marked = api.pod(ref.namespace(), ref.name())
                     .filter(pod -> ref.isSame(new PodRef(ref.namespace(), ref.name(), pod.uidOnNode())))
-                    .filter(pod -> pod.metadata().annotations().containsKey(KubeVirt.TARGET_READY_ANNOTATION))
-                    .isPresent();
+                    .filter(pod -> pod.metadata().annotations().containsKey(KubeVirt.TARGET_READY_ANNOTATION));
+            return marked.isPresent() && (port.isOnStandby() || isTarget(ref, marked.get()));
         } catch (ApiException e) {
             // The watches report an unreachable API server.
             LOG.debug("Cannot read the launcher pod {}: {}", ref, e.getMessage());
             return false;
         }
+    }
+
+    /** A pod keeps its mark, so the source of the next migration has one too. */
+    private boolean isTarget(PodRef ref, PodObject pod) throws ApiException {
+        Optional<String> instance = KubeVirt.instanceOf(pod.metadata());
+        return instance.isPresent()
+                && KubeVirt.isTargetAmong(
+                        ref.name(), api.labelledPods(ref.namespace(), KubeVirt.INSTANCE_LABEL, instance.get()));
     }
 
     @Override

@@ -228,6 +228,15 @@ public final class ApiServerClient {
                 PodObject.class);
     }
 
+    /** The names, creation times and phases of the pods that have a label, never from the server's cache. */
+    public List<PodObject> labelledPods(String namespace, String label, String value) throws ApiException {
+        String target = NAMESPACES + encoded(namespace) + "/pods?labelSelector=" + encoded(label + "=" + value);
+        JsonFieldFilter wanted =
+                JsonFieldFilter.of("items.metadata.name", "items.metadata.creationTimestamp", "items.status.phase");
+        return get("list the pods of namespace " + namespace, target, wanted, ObjectList.class)
+                .itemsAs(PodObject.class);
+    }
+
     /** The annotations of a namespace; empty if there is no such namespace. */
     public Optional<ObjectMeta> namespace(String name) throws ApiException {
         return find(

@@ -1,5 +1,11 @@
 package io.fastdp.kubernetes.objects;
 
+import static java.util.Objects.requireNonNullElse;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Recognises the launcher pods in which KubeVirt runs virtual machines. Whoever may create a pod can forge all of this. */
@@ -25,5 +31,19 @@ public final class KubeVirt {
                 .findFirst()
                 .filter(uid ->
                         !uid.isEmpty() && "virt-launcher".equals(pod.labels().get("kubevirt.io")));
+    }
+
+    /** Whether a pod is the target of a migration whose source still runs: the newest of several living launchers of one instance. */
+    public static boolean isTargetAmong(String name, List<PodObject> launchers) {
+        Map<String, Optional<Instant>> created = new HashMap<>();
+        launchers.stream()
+                .filter(pod -> !pod.hasTerminated())
+                .forEach(
+                        pod -> created.put(pod.metadata().name(), pod.metadata().creationTimestamp()));
+        Optional<Instant> own = requireNonNullElse(created.remove(name), Optional.empty());
+        return own.isPresent()
+                && !created.isEmpty()
+                && created.values().stream()
+                        .allMatch(other -> other.filter(own.get()::isAfter).isPresent());
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.kubernetes.objects;
 
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ public record ObjectMeta(
         String resourceVersion,
         Map<String, String> labels,
         Map<String, String> annotations,
+        Optional<Instant> creationTimestamp,
         Optional<String> deletionTimestamp,
         List<Owner> ownerReferences)
         implements JsonRecord {

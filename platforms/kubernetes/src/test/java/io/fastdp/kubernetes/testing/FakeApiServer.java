@@ -45,6 +45,7 @@ public final class FakeApiServer implements Closeable {
     private static final String EVENTS = "/api/v1/events";
 
     private static final Pattern POD = Pattern.compile("/api/v1/namespaces/([^/]+)/pods/([^/]+)");
+    private static final Pattern PODS_OF_NAMESPACE = Pattern.compile("/api/v1/namespaces/([^/]+)/pods");
 
     /** Resources by the paths of their lists. */
     private static final Map<String, String> PATHS = Map.of(
@@ -330,8 +331,12 @@ public final class FakeApiServer implements Closeable {
         String list = paths.containsKey(path) ? path : path.replaceAll("/[^/]*(/status)?$", "");
         String resource = paths.getOrDefault(list, "");
         Matcher pod = POD.matcher(path);
+        Matcher pods = PODS_OF_NAMESPACE.matcher(path);
         if (pod.matches()) {
             one(exchange, "pods", FakeObjects.key(pod.group(1), pod.group(2)), body);
+        } else if (pods.matches()) {
+            String selector = parameter(exchange, "labelSelector", "");
+            reply(exchange, 200, Map.of("items", objects.labelled("pods", pods.group(1), selector)));
         } else if (!groups.getOrDefault(path, List.of()).isEmpty()) {
             reply(
                     exchange,

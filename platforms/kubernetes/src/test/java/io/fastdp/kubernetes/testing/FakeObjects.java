@@ -100,6 +100,18 @@ final class FakeObjects {
         return List.copyOf(all(resource).values());
     }
 
+    /** @param selector has the form {@code key=value} */
+    List<Map<String, Object>> labelled(String resource, String namespace, String selector) {
+        return present(resource).stream()
+                .filter(object -> {
+                    Map<String, Object> metadata = JsonTrees.object(object, "metadata");
+                    return JsonTrees.text(metadata, "namespace").equals(namespace)
+                            && JsonTrees.object(metadata, "labels").entrySet().stream()
+                                    .anyMatch(label -> selector.equals(label.getKey() + "=" + label.getValue()));
+                })
+                .toList();
+    }
+
     private SortedMap<String, Map<String, Object>> all(String resource) {
         return present.computeIfAbsent(resource, name -> new TreeMap<>());
     }

@@ -286,6 +286,43 @@ class LauncherMigrationIT {
 
     @Test
     @Thorough
+    void newestMarkedTargetKeepsTheTrafficWhileItsSourceStillSends() throws IOException {
+        cluster.start();
+        Launcher source = cluster.launch(1);
+        for (int node : List.of(2, 3)) {
+            TestPod left = TestPod.existing(cluster.lab(), source.name(), ADDRESS + "/12");
+            left.run("sysctl", "-qw", "net.ipv4.icmp_echo_ignore_all=1").orFail();
+            Launcher launcher = cluster.launch(node);
+            TestPod target = TestPod.existing(cluster.lab(), launcher.name(), ADDRESS + "/12");
+            launcher.markReady();
+            cluster.clients().forEach(each -> each.awaitPing(target, cluster::logs));
+
+            long losses = lossesOfTheAddress(node);
+            // The target must not send, because its own frame would also bring the address back.
+            target.run("ip", "neigh", "flush", "all").orFail();
+            Await.until("a frame of the source that takes the address", Lab.COMMAND_LIMIT, cluster::logs, () -> {
+                var _ = left.reaches(cluster.clients().getFirst());
+                return lossesOfTheAddress(node) > losses;
+            });
+            left.run("ip", "neigh", "flush", "all").orFail();
+
+            cluster.clients().forEach(each -> each.awaitPing(target, cluster::logs));
+            source.end();
+            source = launcher;
+        }
+    }
+
+    private long lossesOfTheAddress(int node) {
+        return cluster.node(node)
+                .agent()
+                .log()
+                .lines()
+                .filter(line -> line.contains("MAC " + MAC + " moved from here"))
+                .count();
+    }
+
+    @Test
+    @Thorough
     void guestWithItsOwnMacAddressAnswersTheFirstRequest() throws IOException {
         Lab.ipIn(NamespaceGuest.NAME, "link set eth0 address 02:00:00:00:00:05");
 

@@ -7,6 +7,8 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,7 +25,11 @@ public final class LauncherCluster implements AutoCloseable {
     private int launchers;
 
     /** A launcher pod, which has the label {@code app=vm}. */
-    public record Launcher(KubernetesNode node, String name, String instance, boolean isTarget) {
+    public record Launcher(KubernetesNode node, String name, String instance, boolean isTarget, Instant created) {
+        public Launcher(KubernetesNode node, String name, String instance, boolean isTarget) {
+            this(node, name, instance, isTarget, InstantSource.system().instant());
+        }
+
         /** Publishes the pod on the API server. */
         public void publish(String phase) {
             publish(phase, "");
@@ -36,11 +42,13 @@ public final class LauncherCluster implements AutoCloseable {
 
         private void publish(String phase, String annotations) {
             node.api().put("pods", KubernetesNode.object("""
-     {'metadata':{'namespace':'shop','name':'%s','annotations':{'fastdp.io/ip':'10.47.0.5'%s},
+     {'metadata':{'namespace':'shop','name':'%s','creationTimestamp':'%s',
+       'annotations':{'fastdp.io/ip':'10.47.0.5'%s},
        'labels':{'app':'vm','kubevirt.io':'virt-launcher','kubevirt.io/created-by':'%s'%s},
-       'ownerReferences':[{'apiVersion':'kubevirt.io/v1','kind':'VirtualMachineInstance','uid':'%3$s','controller':true}]},
+       'ownerReferences':[{'apiVersion':'kubevirt.io/v1','kind':'VirtualMachineInstance','uid':'%4$s','controller':true}]},
       'spec':{'nodeName':'%s'},'status':{'phase':'%s','podIP':'%s'}}""".formatted(
                             name,
+                            created,
                             annotations,
                             instance,
                             isTarget ? ",'kubevirt.io/migrationJobUID':'job'" : "",
