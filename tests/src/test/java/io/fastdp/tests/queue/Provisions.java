@@ -65,9 +65,12 @@ final class Provisions {
     private void provide(Enum<?> what) throws IOException, InterruptedException {
         String name = what instanceof LabKernel ? "kernel-" + what : what.toString();
         Path log = logs.resolve(name + ".log");
-        Process process = children.start(new ProcessBuilder("scripts/lib/provide", name)
-                .redirectInput(new File("/dev/null"))
-                .redirectError(log.toFile()));
+        // Most units wait for a kernel, and its probe has a timeout.
+        List<String> command = what instanceof LabKernel
+                ? List.of("scripts/lib/provide", name)
+                : List.of("scripts/lib/low-priority", "scripts/lib/provide", name);
+        Process process = children.start(
+                new ProcessBuilder(command).redirectInput(new File("/dev/null")).redirectError(log.toFile()));
         if (!process.waitFor(15, TimeUnit.SECONDS)) {
             System.out.println("providing " + name + ", see " + log);
         }
