@@ -144,7 +144,7 @@ public final class GuestPorts implements GuestPort.Admission, Closeable {
     private void deleteStaleEntries() throws NetlinkException {
         for (Attachment each : guests()) {
             GuestPort guest = each.guest().orElseThrow();
-            if (guest.state() == State.VACANT && isLearnt(each, guest.mac()) && isOnlyRemote(guest.mac())) {
+            if (guest.state() == State.VACANT && isOnlyRemote(guest.mac()) && isLearnt(each, guest.mac())) {
                 NetlinkCalls.attempt(
                         () -> node.route().fdb().deleteAll(List.of(FdbEntry.stat(each.hostIndex(), guest.mac()))),
                         Errno.ENODEV);
