@@ -12,6 +12,7 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.FakeSystemd;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.NotInMain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Sets up a node with {@code bootstrap-node} from an unpacked archive. Only systemd is faked. */
 @AnyConfiguration(repeatedInMain = false)
 class BootstrapIT {
+    @NotInMain("It needs an agent without a password.")
     @Test
     void aHostJoinsAndLeavesWithoutATrace() throws Exception {
         try (Lab lab = Lab.open()) {
