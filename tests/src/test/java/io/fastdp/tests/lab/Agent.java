@@ -2,6 +2,7 @@ package io.fastdp.tests.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -200,6 +201,15 @@ public final class Agent {
 
     public CommandResult http(String path) {
         return request("GET", path, Duration.ofSeconds(5));
+    }
+
+    /** Returns a status page, whether the agent is ready or not. It fails without one, so it can show that a text is absent. */
+    public String page(String path) {
+        CommandResult result = request("GET", path);
+        List<String> parts = Splitter.on("\r\n\r\n").limit(2).splitToList(result.errors());
+        return parts.getFirst().matches("(?s)HTTP/\\S+ 503 .*")
+                ? parts.getLast()
+                : result.orFail().output();
     }
 
     /** A request that may take some time, such as one that waits for other nodes. */

@@ -29,7 +29,7 @@ class AdmissionIT {
             awaitStatus(refusing, command);
             awaitStatus(refused, "no connection to " + member.address());
             assertThat(stranger.isGreetedAt(member.address())).isFalse();
-            assertThat(refusing.connections()).isEmpty();
+            assertThat(refusing.page("/status/connections")).isEmpty();
             assertThat(doctor(member)).contains("note: ", command);
             assertThat(doctor(stranger)).contains("does not admit this host's address");
 
@@ -37,7 +37,7 @@ class AdmissionIT {
 
             refusing.awaitEstablished("fastdp", 1);
             assertThat(stranger.isGreetedAt(member.address())).isTrue();
-            assertThat(refusing.http("/status").output()).doesNotContain("refused a connection");
+            assertThat(refusing.page("/status")).doesNotContain("refused a connection");
         }
     }
 

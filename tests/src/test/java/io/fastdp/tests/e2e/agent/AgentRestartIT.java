@@ -58,7 +58,7 @@ class AgentRestartIT {
                 "no held peer",
                 LIMIT,
                 other::connections,
-                () -> !other.connections().contains(" held "));
+                () -> !other.page("/status/connections").contains(" held "));
         ping.awaitAnswers(20, cluster::logs);
         ping.endWithoutLoss(cluster::logs);
     }

@@ -79,7 +79,7 @@ class MembersIT {
             leaving.program("reset").orFail();
 
             awaitNodes(member, "PROBLEM\nnode01 .* -\n$");
-            assertThat(staying.connections()).doesNotContain(leaving.address());
+            assertThat(staying.page("/status/connections")).doesNotContain(leaving.address());
             boolean hasPassword = Environment.configuration() == Configuration.MAIN;
             assertThat(leaving.isGreetedAt(member.address())).isEqualTo(hasPassword);
 

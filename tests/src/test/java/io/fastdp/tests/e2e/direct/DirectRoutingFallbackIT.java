@@ -144,7 +144,7 @@ class DirectRoutingFallbackIT {
                 cluster.await(TUNNEL, from, to);
                 cluster.await(TUNNEL, stream, from, to);
                 assertThat(filter.dropped()).isPositive();
-                assertThat(cluster.agent(1).connections()).doesNotContain(" direct");
+                assertThat(cluster.agent(1).page("/status/connections")).doesNotContain(" direct");
             }
 
             ContinuousPing duringReturn = ContinuousPing.start(from, to);

@@ -94,7 +94,7 @@ class DebianPackageIT {
                     "the addresses of the host that left",
                     Duration.ofSeconds(20),
                     peer::log,
-                    () -> !peer.http("/status/ipam").output().contains(node.peerName()));
+                    () -> !peer.page("/status/ipam").contains(node.peerName()));
         }
     }
 

@@ -92,7 +92,7 @@ class UnencryptedUpgradeIT {
                 Lab.COMMAND_LIMIT,
                 this::logs,
                 () -> lab.node(1).fastdp("status").output().contains("fastdp connect " + stranger.address()));
-        assertThat(refused.connections()).doesNotContain("established");
+        assertThat(refused.page("/status/connections")).doesNotContain("established");
         refused.stop();
     }
 

@@ -58,7 +58,7 @@ class ExcludedShareIT {
             TestPod host = TestPod.existing(lab, node.name(), node.address() + "/24");
             awaitVerdicts(
                     second, new ConnectionAttempts(lab).allowed(client, service).allowed(host, service));
-            assertThat(second.agent().http("/status").output()).doesNotContain("host rules:");
+            assertThat(second.agent().page("/status")).doesNotContain("host rules:");
 
             first.allow("web", "client");
 

@@ -49,7 +49,7 @@ class NodeAddressesIT {
                         LIMIT,
                         agent::log,
                         () -> agent.http("/status").output().contains("Status: ready"));
-                assertThat(agent.http("/status").output()).doesNotContain(SAME);
+                assertThat(agent.page("/status")).doesNotContain(SAME);
             }
         }
     }
@@ -108,7 +108,7 @@ class NodeAddressesIT {
             joiner.awaitEstablished("fastdp", 1);
             assertThat(api.annotations())
                     .containsEntry("fastdp.io/source-addresses", second.name() + "=" + second.address());
-            assertThat(member.connections()).doesNotContain(stranger.address());
+            assertThat(member.page("/status/connections")).doesNotContain(stranger.address());
         }
     }
 

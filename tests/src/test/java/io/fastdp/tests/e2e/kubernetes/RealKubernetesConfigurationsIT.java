@@ -86,7 +86,7 @@ class RealKubernetesConfigurationsIT {
                 Lab.COMMAND_LIMIT,
                 stranger::log,
                 () -> lab.node(1).fastdp("status").output().contains(command));
-        assertThat(stranger.connections()).doesNotContain("established");
+        assertThat(stranger.page("/status/connections")).doesNotContain("established");
         lab.node(1).fastdp("connect", node.address()).orFail();
         stranger.awaitEstablished("fastdp", 2);
 

@@ -99,7 +99,7 @@ class ServiceRangeIT {
                 first.agent()::log,
                 () -> !routes(client).contains("proto 119")
                         && !routes(first.node()).contains("proto 119")
-                        && !first.agent().http("/status").output().contains("shop/web"));
+                        && !first.agent().page("/status").contains("shop/web"));
         assertThat(first.run("last").address()).isEqualTo("10.32.0.1");
     }
 

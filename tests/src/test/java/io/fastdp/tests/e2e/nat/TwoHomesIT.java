@@ -93,7 +93,7 @@ class TwoHomesIT {
                 () -> cluster.pod(2).mtu() == 1382);
         cluster.pod(2).awaitTcp(cluster.pod(3), cluster::describe);
         assertThat(cluster.agent(2).http("/status").output()).contains("NATTraversal: on; 2 nodes through WireGuard\n");
-        assertThat(cluster.agent(2).http("/status/peers").output()).doesNotContain("247.67.");
+        assertThat(cluster.agent(2).page("/status/peers")).doesNotContain("247.67.");
         assertThat(cluster.agent(2).metric("fastdp_peers_reached{path=\"wireguard\"}"))
                 .isEqualTo(2);
         assertThat(cluster.agent(2).metric("fastdp_failed_connections")).isZero();

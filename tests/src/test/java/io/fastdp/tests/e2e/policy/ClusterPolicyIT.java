@@ -112,7 +112,7 @@ class ClusterPolicyIT {
                     first.agent()::log,
                     () -> first.agent().log().contains(text));
         }
-        assertThat(first.agent().http("/metrics").output())
+        assertThat(first.agent().http("/metrics").orFail().output())
                 .contains(
                         "fastdp_policy_denied_connections_total{direction=\"ingress\",policy=\"db\",rule=\"others\",tier=\"Admin\"}");
         CommandResult toPod = first.node().fastdp("trace", free.address(), db.address(), "tcp", String.valueOf(PORT));
