@@ -69,8 +69,8 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
             Optional<Integer> size,
             @JsonProperty("piece") Optional<String> chunk) implements JsonRecord {}
 
-    /** The longest time for which a request waits. An extended timeout needs several requests. */
-    public static final Duration MAX_WAIT = Duration.ofSeconds(42);
+    /** The longest time for which a request waits. A slower creation needs several requests. */
+    public static final Duration MAX_WAIT = Duration.ofSeconds(15);
 
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);

@@ -4,9 +4,9 @@ import io.fastdp.diagnostics.bundle.BundleRpcHandler;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler.Request;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler.Response;
 import io.fastdp.diagnostics.rpc.RpcChunks;
+import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.feature.cli.Console;
-import io.fastdp.feature.client.PeerRpcClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -18,9 +18,10 @@ import java.util.function.Function;
  * Has other nodes create their support bundles, and downloads them in chunks through the local agent. Confined to one
  * thread.
  */
-record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Duration timeout, Console console) {
-    private static final Duration CREATE_TIMEOUT = BundleRpcHandler.MAX_WAIT.plusSeconds(3);
-    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
+record RemoteBundleDownloader(RpcClient others, boolean anonymous, Duration timeout, Console console) {
+    /** One late response loses the bundle, and the nodes whose bundles are wanted are often overloaded. */
+    private static final Duration RESPONSE_TIMEOUT = BundleRpcHandler.MAX_WAIT.plusSeconds(30);
+
     /** Keeps the download below the agent's rate limit for responses. */
     private static final long CHUNK_INTERVAL_MILLIS = 700;
 
@@ -38,7 +39,7 @@ record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Duration 
                 + BundleRpcHandler.effective(timeout).toSeconds() + " s");
         int status = Console.OK;
         Request create = Request.create(anonymous, timeout);
-        for (RpcReply<Response> first : others.request(BundleRpcHandler.KIND, create, nodes, CREATE_TIMEOUT)) {
+        for (RpcReply<Response> first : others.request(BundleRpcHandler.KIND, create, nodes, RESPONSE_TIMEOUT)) {
             RpcReply<Response> reply = awaitCreation(first);
             if (reply.refusal().isPresent()) {
                 status = console.failed(
@@ -58,7 +59,7 @@ record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Duration 
             console.note(first.node() + " is still creating its bundle");
             pause();
             reply = others.requestOne(
-                    BundleRpcHandler.KIND, Request.await(first.answer()), first.peer(), CREATE_TIMEOUT);
+                    BundleRpcHandler.KIND, Request.await(first.answer()), first.peer(), RESPONSE_TIMEOUT);
         }
         return reply;
     }
@@ -66,7 +67,7 @@ record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Duration 
     private void copy(RpcReply<Response> created, OutputStream out) throws IOException {
         RpcChunks.Source source = from -> {
             Request request = Request.chunk(created.answer(), from);
-            Response response = others.requestOne(BundleRpcHandler.KIND, request, created.peer(), CHUNK_TIMEOUT)
+            Response response = others.requestOne(BundleRpcHandler.KIND, request, created.peer(), RESPONSE_TIMEOUT)
                     .answerOrThrow();
             pause();
             return response.chunk().orElse("");
