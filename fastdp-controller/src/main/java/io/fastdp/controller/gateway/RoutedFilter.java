@@ -15,6 +15,7 @@ import io.fastdp.firewall.FirewallMode;
 import io.fastdp.firewall.RoutedAccess;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.ManagedTable;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
@@ -54,6 +55,7 @@ public final class RoutedFilter implements Closeable {
     private final String bridge;
     private final Settings settings;
     private final FixedRange fixed;
+    private final List<IpPrefix> ranges;
     private final boolean isIpv6Routed;
     private final boolean hasHostRules;
     private final Supplier<? extends Collection<InetAddress>> nodes;
@@ -78,6 +80,10 @@ public final class RoutedFilter implements Closeable {
         this.bridge = config.datapath().bridge();
         this.settings = config.features().get(Settings.class);
         this.fixed = config.features().get(FixedRange.class);
+        this.ranges = Ipv6Range.withDerived(
+                        config.ipam().range().stream().map(Cidr::network),
+                        config.ipam().ipv6())
+                .toList();
         this.isIpv6Routed = !config.ipam().ipv6().map(Ipv6Range::masquerade).orElse(true);
         this.hasHostRules = config.datapath().rules() != FirewallMode.OFF
                 && config.datapath().hooks() != ExternalPolicyMode.ON;
@@ -138,7 +144,9 @@ public final class RoutedFilter implements Closeable {
     void reportRefused() throws NetlinkException {
         Set<String> sources = new TreeSet<>();
         for (Family family : families) {
-            family.refused().forEach(source -> sources.add(InetAddresses.toAddrString(source)));
+            family.refused().stream()
+                    .filter(this::isOutside)
+                    .forEach(source -> sources.add(InetAddresses.toAddrString(source)));
         }
         if (!reported.containsAll(sources)) {
             LOG.warn("Refused connections that {}", routedBy(Sets.difference(sources, reported)));
@@ -152,6 +160,11 @@ public final class RoutedFilter implements Closeable {
                     ProblemCode.ROUTED_SOURCE_REFUSED,
                     "this node refuses connections that " + routedBy(sources));
         }
+    }
+
+    /** The probes of direct routing come from the address range, and are routed while the agent stalls or starts. */
+    private boolean isOutside(InetAddress source) {
+        return ranges.stream().noneMatch(range -> range.contains(source));
     }
 
     /** A source stays in the kernel's set for a while after it has been admitted. */

@@ -4,7 +4,9 @@ import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
@@ -22,6 +24,7 @@ import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.TcpStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -138,6 +141,39 @@ class DirectRoutingKubernetesIT {
             }
             await(DIRECT, stream);
         }
+    }
+
+    /** Once the lease has expired, a peer's probes reach the host's IP stack, which routes them towards the bridge. */
+    @Test
+    void probesToAStalledAgentAreNotReportedAsAnOutsideHost() {
+        Node outsider = lab.node(9);
+        Lab.ipIn(outsider.name(), "route add 10.32.0.0/12 via " + here.node().address());
+        Supplier<String> refused = () -> here.node()
+                .run("nft", "list set ip fastdp-routed refused")
+                .orFail()
+                .output();
+        DirectCluster.filterReversePaths(here.node(), 2);
+        here.agent().pause();
+        try {
+            Await.until(
+                    "a refused probe",
+                    Lab.COMMAND_LIMIT,
+                    refused,
+                    () -> refused.get().contains("{ 10."));
+        } finally {
+            here.agent().resume();
+            DirectCluster.filterReversePaths(here.node(), 1);
+        }
+
+        assertThat(outsider.run("ping", "-c1", "-W1", other.address()).succeeded())
+                .isFalse();
+
+        Await.until(
+                "the report of the outside host",
+                Lab.COMMAND_LIMIT,
+                here.agent()::log,
+                () -> here.agent().page("/status").contains(outsider.address()));
+        assertThat(here.agent().log()).doesNotContain("container network from 10.");
     }
 
     private static void await(RoundTrip expected, TcpStream stream) {
