@@ -136,6 +136,8 @@ final class TraceTally {
             case SOURCES, GATEWAY -> Optional.of(LossCause.FORGED_SOURCE);
             case ROUTED -> Optional.of(LossCause.ROUTED_SOURCE);
             case PORTS -> flow.isFlooded() ? Optional.empty() : Optional.of(LossCause.RESERVED_PORT);
+            case CONNTRACK -> flow.isFlooded() ? Optional.empty() : Optional.of(LossCause.CONNTRACK_SHARE);
+            case SHARES -> flow.isFlooded() ? Optional.empty() : Optional.of(LossCause.PORT_SHARE);
             case POLICY ->
                 (flow.isFlooded() && flow.port() == 0 && flow.protocol() != EtherTypes.ARP)
                                 || event.chain().equals(PolicyDropChains.OTHER_DESTINATION)

@@ -31,6 +31,12 @@ public enum LossCause {
     RESERVED_PORT(
             "PLACE lets only root on a node use the ports of the network's members",
             "if the sender is a node, add it to --admit; see docs/install/ports.md#who-may-use-the-ports"),
+    CONNTRACK_SHARE(
+            "PLACE refuses new connections, because the container has filled the conntrack table",
+            "correct that container, or raise net.netfilter.nf_conntrack_max"),
+    PORT_SHARE(
+            "PLACE throttles a container that sends from too many MAC addresses, or too many frames that have no flow",
+            "correct or remove that container; see docs/operate/scale.md#the-share-of-one-container"),
     LISTEN_QUEUE_FULL(
             "PLACE does not accept connections fast enough: the listen queue of DETAIL is full",
             "check whether the server hangs or lacks CPU time; for bursts, raise its backlog and net.core.somaxconn"),

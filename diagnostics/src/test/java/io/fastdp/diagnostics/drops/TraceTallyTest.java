@@ -97,6 +97,16 @@ class TraceTallyTest {
     }
 
     @Test
+    void sharesOfAContainerAreNotTakenForFirewallRules() {
+        flagAndDrop(AgentTable.CONNTRACK.in(NftFamily.INET), WEB, "10.32.0.2", 53);
+        flagAndDrop(AgentTable.SHARES.in(NftFamily.BRIDGE), WEB, "10.32.0.2", 53);
+
+        assertThat(tally.drops().keySet())
+                .extracting(TraceTally.DroppingRule::cause)
+                .containsExactlyInAnyOrder(LossCause.CONNTRACK_SHARE, LossCause.PORT_SHARE);
+    }
+
+    @Test
     void replyOfNodeLocalDnsCounts() {
         flagAndDrop(THEIRS, "169.254.20.10", WEB, 40_000);
 
