@@ -160,7 +160,7 @@ final class RuleWatch implements Closeable {
         }
         List<Drop> drops = new ArrayList<>();
         tally.drops().forEach((rule, count) -> {
-            boolean isTunnel = rule.cause() == LossCause.TUNNEL_RULE;
+            boolean isTunnel = traffic.isTunnel(count.first());
             drops.add(new Drop(
                     new Loss(rule.cause(), place, detail(rule), List.of(), count.packets(), isTunnel),
                     Optional.of(count.first()),

@@ -119,7 +119,6 @@ final class TraceTally {
     /** Returns empty for a drop that is part of normal operation. */
     private Optional<LossCause> cause(NftTrace.Event event, Seen seen) {
         PacketFlow flow = seen.flow();
-        LossCause plain = traffic.isTunnel(flow) ? LossCause.TUNNEL_RULE : LossCause.FIREWALL_RULE;
         Optional<AgentTable> own = Stream.of(AgentTable.values())
                 .filter(table -> table.names().contains(event.table()))
                 .findFirst();
@@ -129,24 +128,29 @@ final class TraceTally {
             // from a link-local address is left out with them.
             boolean isAutoconfiguration =
                     flow.source() instanceof Inet6Address && flow.source().isLinkLocalAddress() && flow.port() == 0;
-            return isHostsCopy || isAutoconfiguration ? Optional.empty() : Optional.of(plain);
+            return isHostsCopy || isAutoconfiguration
+                    ? Optional.empty()
+                    : Optional.of(traffic.isTunnel(flow) ? LossCause.TUNNEL_RULE : LossCause.FIREWALL_RULE);
         }
         return switch (own.get()) {
             case REFLECTED, PROBES, STANDBY, SPLIT_HORIZON, MULTICAST, EBPF, EBPF_ON_BRIDGE -> Optional.empty();
             case SOURCES, GATEWAY -> Optional.of(LossCause.FORGED_SOURCE);
             case ROUTED -> Optional.of(LossCause.ROUTED_SOURCE);
-            case PORTS -> flow.isFlooded() ? Optional.empty() : Optional.of(LossCause.RESERVED_PORT);
-            case CONNTRACK -> flow.isFlooded() ? Optional.empty() : Optional.of(LossCause.CONNTRACK_SHARE);
-            case SHARES -> flow.isFlooded() ? Optional.empty() : Optional.of(LossCause.PORT_SHARE);
+            case PORTS -> unlessFlooded(flow, LossCause.RESERVED_PORT);
+            case CONNTRACK -> unlessFlooded(flow, LossCause.CONNTRACK_SHARE);
+            case SHARES -> unlessFlooded(flow, LossCause.PORT_SHARE);
             case POLICY ->
                 (flow.isFlooded() && flow.port() == 0 && flow.protocol() != EtherTypes.ARP)
                                 || event.chain().equals(PolicyDropChains.OTHER_DESTINATION)
                         ? Optional.empty()
                         : Optional.of(ofPolicy(event.chain()));
-            case SUBNETS, SECONDARY, HOST_ONLY ->
-                flow.isFlooded() ? Optional.empty() : Optional.of(LossCause.ISOLATION);
-            default -> flow.isFlooded() ? Optional.empty() : Optional.of(plain);
+            case SUBNETS, SECONDARY, HOST_ONLY -> unlessFlooded(flow, LossCause.ISOLATION);
+            default -> unlessFlooded(flow, LossCause.AGENT_RULE);
         };
+    }
+
+    private static Optional<LossCause> unlessFlooded(PacketFlow flow, LossCause cause) {
+        return flow.isFlooded() ? Optional.empty() : Optional.of(cause);
     }
 
     private static LossCause ofPolicy(String chain) {

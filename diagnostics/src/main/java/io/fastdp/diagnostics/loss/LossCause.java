@@ -37,6 +37,9 @@ public enum LossCause {
     PORT_SHARE(
             "PLACE throttles a container that sends from too many MAC addresses, or too many frames that have no flow",
             "correct or remove that container; see docs/operate/scale.md#the-share-of-one-container"),
+    AGENT_RULE(
+            "a rule of the agent on PLACE drops packets (DETAIL)",
+            "see the table's purpose in docs/reference/node.md#nftables-tables; if the packets should pass, run 'fastdp doctor' there"),
     LISTEN_QUEUE_FULL(
             "PLACE does not accept connections fast enough: the listen queue of DETAIL is full",
             "check whether the server hangs or lacks CPU time; for bursts, raise its backlog and net.core.somaxconn"),

@@ -107,6 +107,16 @@ class TraceTallyTest {
     }
 
     @Test
+    void rulesOfTheAgentAreNotTakenForTheOperatorsFirewall() {
+        flagAndDrop(AgentTable.DIRECT.in(NftFamily.NETDEV), WEB, "10.32.0.2", 53);
+        flagAndDrop(AgentTable.IPSEC.in(NftFamily.IP), PEER, "192.0.2.1", 6784);
+
+        assertThat(tally.drops().keySet())
+                .extracting(TraceTally.DroppingRule::cause)
+                .containsExactly(LossCause.AGENT_RULE, LossCause.AGENT_RULE);
+    }
+
+    @Test
     void replyOfNodeLocalDnsCounts() {
         flagAndDrop(THEIRS, "169.254.20.10", WEB, 40_000);
 
