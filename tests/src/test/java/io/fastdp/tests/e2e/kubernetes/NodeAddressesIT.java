@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -149,6 +150,7 @@ class NodeAddressesIT {
 
     /** Also of an agent that is not ready. */
     private static String status(Agent agent) {
-        return agent.http("/status").output() + agent.http("/status").errors();
+        CommandResult response = agent.http("/status");
+        return response.output() + response.errors();
     }
 }
