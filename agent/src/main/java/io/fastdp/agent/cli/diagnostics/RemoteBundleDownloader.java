@@ -19,7 +19,10 @@ import java.util.function.Function;
  * thread.
  */
 record RemoteBundleDownloader(RpcClient others, boolean anonymous, Duration timeout, Console console) {
-    /** One late response loses the bundle, and the nodes whose bundles are wanted are often overloaded. */
+    /**
+     * One late response loses the bundle, and the nodes whose bundles are wanted are often overloaded. It must also exceed
+     * the 42 seconds for which a node with 0.7.0 holds a request.
+     */
     private static final Duration RESPONSE_TIMEOUT = BundleRpcHandler.MAX_WAIT.plusSeconds(30);
 
     /** Keeps the download below the agent's rate limit for responses. */
