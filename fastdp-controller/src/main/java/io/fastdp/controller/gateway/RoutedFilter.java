@@ -67,7 +67,6 @@ public final class RoutedFilter implements Closeable {
      * What the launch flags admit.
      *
      * @param sources {@code --admit-routed}
-     *
      */
     public record Settings(List<IpPrefix> sources) {}
 
@@ -144,9 +143,7 @@ public final class RoutedFilter implements Closeable {
     void reportRefused() throws NetlinkException {
         Set<String> sources = new TreeSet<>();
         for (Family family : families) {
-            family.refused().stream()
-                    .filter(this::isOutside)
-                    .forEach(source -> sources.add(InetAddresses.toAddrString(source)));
+            family.refused().forEach(source -> sources.add(InetAddresses.toAddrString(source)));
         }
         if (!reported.containsAll(sources)) {
             LOG.warn("Refused connections that {}", routedBy(Sets.difference(sources, reported)));
@@ -162,14 +159,13 @@ public final class RoutedFilter implements Closeable {
         }
     }
 
-    /** The probes of direct routing come from the address range, and are routed while the agent stalls or starts. */
-    private boolean isOutside(InetAddress source) {
-        return ranges.stream().noneMatch(range -> range.contains(source));
-    }
-
-    /** A source stays in the kernel's set for a while after it has been admitted. */
-    private static boolean isAdmitted(InetAddress source, RoutedAccess access) {
-        return access.nodes().contains(source) || access.sources().stream().anyMatch(each -> each.contains(source));
+    /**
+     * A source stays in the kernel's set for a while after it has been admitted. The probes of direct routing come from the
+     * address range, and are routed while the agent stalls or starts.
+     */
+    private boolean lacksAdmission(InetAddress source, RoutedAccess access) {
+        return !access.nodes().contains(source)
+                && Stream.concat(access.sources().stream(), ranges.stream()).noneMatch(each -> each.contains(source));
     }
 
     private static String routedBy(Set<String> sources) {
@@ -204,7 +200,7 @@ public final class RoutedFilter implements Closeable {
                     .orElse(List.of())
                     .stream()
                     .map(key -> IpAddresses.exact(key.octets()))
-                    .filter(source -> !isAdmitted(source, now))
+                    .filter(source -> lacksAdmission(source, now))
                     .toList();
         }
 
