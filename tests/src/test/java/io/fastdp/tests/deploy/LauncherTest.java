@@ -67,6 +67,12 @@ class LauncherTest {
         assertThat(run("launch").get(0)).contains("|-Djdk.lang.Process.launchMechanism=FORK|");
     }
 
+    /** The JVM uses the last value of a property. */
+    @Test
+    void theUsersOptionsFollowTheDefaults() throws Exception {
+        assertThat(run("launch").get(0)).containsSubsequence("|-Djdk.lang.Process.launchMechanism=", "|-Dof=user|");
+    }
+
     @Test
     void anOlderJavaIsRefusedByName() throws Exception {
         Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"21.0.8\"\n");
@@ -98,6 +104,7 @@ class LauncherTest {
         command.addAll(Arrays.asList(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("FASTDP_JAVA_HOME", directory.toString());
+        builder.environment().put("FASTDP_JAVA_OPTS", "-Dof=user");
         builder.environment().put("WEAVE_PASSWORD", "of the environment");
         Process process = builder.start();
         List<String> lines = new String(process.getInputStream().readAllBytes(), UTF_8)
