@@ -62,6 +62,16 @@ record Admission(List<Integer> processors, int mostLabs) {
     }
 
     /**
+     * Whether a lab with this kernel may start while the unit tests run. Their load comes in bursts, so time that is spare
+     * now may soon be taken. A guest runs all of its agents in one thread, and takes seven times as long on a quarter
+     * of a processor.
+     */
+    boolean fitsBesideUnitTests(LabKernel kernel, List<Place> running) {
+        return running.size() < processors.size()
+                || (kernel == LabKernel.HOST && running.stream().allMatch(place -> place.kernel() == LabKernel.HOST));
+    }
+
+    /**
      * Returns a place for a lab with this kernel.
      *
      * @param mayShare whether it may join other guests on their processor. QEMU never does, and neither does a guest with

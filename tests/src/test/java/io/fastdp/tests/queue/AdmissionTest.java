@@ -71,6 +71,20 @@ class AdmissionTest {
                 .isPresent();
     }
 
+    @Test
+    void besideUnitTestsAGuestLimitsTheLabsToOneForEachProcessor() {
+        Place host = new Place(LabKernel.HOST, OptionalInt.empty(), false);
+        Place guest = on(4, LabKernel.UML);
+
+        assertThat(admission.fitsBesideUnitTests(LabKernel.UML, List.of(guest))).isTrue();
+        assertThat(admission.fitsBesideUnitTests(LabKernel.UML, List.of(host, host)))
+                .isFalse();
+        assertThat(admission.fitsBesideUnitTests(LabKernel.HOST, List.of(guest, host)))
+                .isFalse();
+        assertThat(admission.fitsBesideUnitTests(LabKernel.HOST, List.of(host, host)))
+                .isTrue();
+    }
+
     private static Place on(int processor, LabKernel kernel) {
         return new Place(kernel, OptionalInt.of(processor), kernel == LabKernel.QEMU);
     }

@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.fastdp.tests.lab.run.LabKernel;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,9 @@ final class LabQueue {
     private static final int LEAST_BATCH_SECONDS = 30;
 
     private static final int MOST_BATCH_SECONDS = 300;
+
+    /** The file that {@code scripts/test} keeps among the reports while the unit tests run. */
+    private static final String UNIT_TESTS_RUNNING = "unit-tests-running";
 
     private final List<Unit> waiting;
     private final List<RunningLab> labs = new ArrayList<>();
@@ -106,8 +110,10 @@ final class LabQueue {
 
     private boolean startNext(boolean mayShare) throws IOException, InterruptedException {
         List<Admission.Place> taken = labs.stream().map(RunningLab::place).toList();
+        boolean unitTestsRun = Files.exists(reports.resolve(UNIT_TESTS_RUNNING));
         List<Unit> ready = waiting.stream()
                 .filter(provisions::areReadyFor)
+                .filter(unit -> !unitTestsRun || admission.fitsBesideUnitTests(provisions.kernel(unit), taken))
                 .sorted(Comparator.comparing(unit -> Admission.Priority.of(provisions.kernel(unit), unit.needs())))
                 .toList();
         for (Unit unit : ready) {
