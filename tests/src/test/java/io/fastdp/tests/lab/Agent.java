@@ -212,6 +212,12 @@ public final class Agent {
                 : result.orFail().output();
     }
 
+    /** Returns the main status page, or the error if there is none. It suits polling, but cannot show that a text is absent. */
+    public String statusOrError() {
+        CommandResult response = http("/status");
+        return response.output() + response.errors();
+    }
+
     /** A request that may take some time, such as one that waits for other nodes. */
     public CommandResult request(String method, String path) {
         return request(method, path, Lab.COMMAND_LIMIT);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -144,13 +143,7 @@ class NodeAddressesIT {
         Await.until(
                 text,
                 LIMIT,
-                () -> status(agent) + agent.log(),
-                () -> status(agent).contains(text));
-    }
-
-    /** Also of an agent that is not ready. */
-    private static String status(Agent agent) {
-        CommandResult response = agent.http("/status");
-        return response.output() + response.errors();
+                () -> agent.statusOrError() + agent.log(),
+                () -> agent.statusOrError().contains(text));
     }
 }

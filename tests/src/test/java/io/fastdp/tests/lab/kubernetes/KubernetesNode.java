@@ -13,7 +13,6 @@ import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -134,8 +133,7 @@ public final class KubernetesNode implements Closeable {
 
     /** What the agent says of policies. */
     public String status() {
-        CommandResult response = agent.http("/status");
-        String page = response.output() + response.errors();
+        String page = agent.statusOrError();
         int policies = page.indexOf("Service: network-policy");
         return policies < 0 ? page : page.substring(policies);
     }
