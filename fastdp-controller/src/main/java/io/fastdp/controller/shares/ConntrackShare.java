@@ -54,7 +54,7 @@ final class ConntrackShare implements ShareEnforcer.Share {
     private final NetlinkKernel kernel;
     private final ExceededShares shares;
     private final ManagedTable table;
-    private Set<InetAddress> offenders = Set.of();
+    private ConntrackOffenders offenders = ConntrackOffenders.NONE;
     private Set<InetAddress> blocked = Set.of();
     private int checksUntilCount;
 
@@ -67,7 +67,7 @@ final class ConntrackShare implements ShareEnforcer.Share {
     @Override
     public void check() throws IOException {
         ConntrackUsage usage = ConntrackUsage.read();
-        if (offenders.isEmpty() && usage.above(CROWDED) == 0) {
+        if (offenders.addresses().isEmpty() && usage.above(CROWDED) == 0) {
             checksUntilCount = 0;
             block(Set.of());
         } else {
@@ -76,21 +76,21 @@ final class ConntrackShare implements ShareEnforcer.Share {
     }
 
     private void enforce(ConntrackUsage usage) throws IOException {
-        Set<InetAddress> local = shares.containers().stream()
-                .flatMap(each -> each.addressesWithGuest().stream())
-                .collect(Collectors.toSet());
-        delete(Sets.difference(offenders, local), Long.MAX_VALUE);
-        offenders = Sets.intersection(offenders, local).immutableCopy();
+        // The count below uses the same list, or it would forget an offender that has just left, and keep its entries.
+        List<Attachment> containers = shares.containers();
+        ConntrackOffenders attached = offenders.stillAmong(containers);
+        delete(Sets.difference(offenders.addresses(), attached.addresses()), Long.MAX_VALUE);
+        offenders = attached;
         boolean isCrowded = usage.above(CROWDED) > 0;
         if (!isCrowded) {
             // Former offenders are remembered for a while, so that they are stopped again without a count.
-            offenders = usage.above(CROWDED / 2) > 0 ? offenders : Set.of();
+            offenders = usage.above(CROWDED / 2) > 0 ? offenders : ConntrackOffenders.NONE;
         } else if (--checksUntilCount < 0) {
             checksUntilCount = CHECKS_PER_COUNT;
-            offenders = findOffenders(usage, local);
+            offenders = findOffenders(usage, containers);
         }
         Set<InetAddress> blockedBefore = blocked;
-        block(isCrowded ? offenders : Set.of());
+        block(isCrowded ? offenders.addresses() : Set.of());
         // Once a container is blocked, further growth comes from others, and must not cost it more connections.
         ConntrackUsage now = ConntrackUsage.read();
         if (now.above(FULL) > 0) {
@@ -105,8 +105,12 @@ final class ConntrackShare implements ShareEnforcer.Share {
         blocked.forEach(each -> shares.record(each, SharedResource.CONNTRACK));
     }
 
-    /** Returns the addresses of the containers that have opened more connections than the reserve holds. */
-    private Set<InetAddress> findOffenders(ConntrackUsage usage, Set<InetAddress> local) throws NetlinkException {
+    /** Returns the containers that have opened more connections than the reserve holds. */
+    private ConntrackOffenders findOffenders(ConntrackUsage usage, List<Attachment> containers)
+            throws NetlinkException {
+        Set<InetAddress> local = containers.stream()
+                .flatMap(each -> each.addressesWithGuest().stream())
+                .collect(Collectors.toSet());
         Multiset<InetAddress> opened = HashMultiset.create();
         try (ConntrackNetlink conntrack = ConntrackNetlink.open(kernel)) {
             conntrack.forEach(ConnectionFilter.ALL, each -> {
@@ -115,12 +119,7 @@ final class ConntrackShare implements ShareEnforcer.Share {
                 }
             });
         }
-        long reserve = usage.capacity() * (100 - CROWDED) / 100;
-        return shares.containers().stream()
-                .map(Attachment::addressesWithGuest)
-                .filter(addresses -> addresses.stream().mapToLong(opened::count).sum() > reserve)
-                .flatMap(Set::stream)
-                .collect(Collectors.toUnmodifiableSet());
+        return ConntrackOffenders.among(containers, opened, usage.capacity() * (100 - CROWDED) / 100);
     }
 
     private void delete(Set<InetAddress> sources, long limit) throws NetlinkException {
